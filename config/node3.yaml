@@ -51,6 +51,9 @@ members:
 # error, warn, info or debug. A change takes effect without a restart.
 # log-level: info
 
+# How long the leader may be silent before the other nodes replace it, from 300ms to 3s.
+# election-timeout: 800ms
+
 # The TTLs that clients may request. A session expires, and loses its locks, after one TTL without
 # a keep-alive.
 session:

@@ -11,6 +11,7 @@ import io.raftlock.protocol.Response;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -131,13 +132,13 @@ class RecallTest extends CachingClient {
     void aLeaderThatKeepsATryForASecondIsNotLeft() {
         RaftLockClient hasty = build(builder().sessionTtl(Duration.ofSeconds(4)), 4);
         grant(hasty.lock("other"));
-        int connects = cluster.connects.size();
+        var connections = List.copyOf(cluster.nodes.get(0).connections);
         cluster.extraNanos =
                 request -> request instanceof Request.Acquire ? TimeUnit.SECONDS.toNanos(1) : 0;
         for (int at = 0; at < 4; at++) {
             timeUntilDone(hasty.lock("other").tryAcquireAsync(Duration.ZERO), PERIOD);
             loop.advance(Duration.ofMillis(250));
         }
-        assertThat(cluster.connects).hasSize(connects);
+        assertThat(cluster.nodes.get(0).connections).isEqualTo(connections);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftlock.server;
 
 import io.raftlock.server.config.ConfigException;
+import io.raftlock.server.config.ConfigKeys;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.lock.MemberRecord;
@@ -60,6 +61,7 @@ public final class GroupSetup {
                 tls == null
                         ? TransportSecurity.PLAIN
                         : new TlsTransport(tls.nodePort(), tls.links());
+        int electionTimeoutMillis = (int) nodeConfig.get(ConfigKeys.ELECTION_TIMEOUT).toMillis();
         return new GroupSettings(
                 config.cluster(),
                 config.nodeId(),
@@ -70,8 +72,8 @@ public final class GroupSetup {
                         security,
                         GroupSettings.Network.PLAIN.faults()),
                 new Tuning(
-                        Tuning.DEFAULT.electionTimeoutMillis(),
-                        Tuning.DEFAULT.electionDelayMillis(),
+                        electionTimeoutMillis,
+                        electionTimeoutMillis / 2,
                         (int) config.snapshot().interval().toSeconds(),
                         config.snapshot().margin(),
                         Tuning.DEFAULT.entriesInFlight(),

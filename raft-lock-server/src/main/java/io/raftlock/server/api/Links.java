@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 
 /**
@@ -21,6 +22,8 @@ import java.util.function.Predicate;
  * API's thread.
  */
 final class Links {
+    private static final long LEADER_CHECK_MILLIS = 25;
+
     /** Requests share a link only if they have the same credentials and session secret. */
     private record Key(HttpCaller caller, @Nullable SessionSecret session) {}
 
@@ -32,6 +35,7 @@ final class Links {
     private final Map<Key, Link> links = new LinkedHashMap<>(16, 0.75f, true);
 
     private String leaderId = "";
+    private boolean isWatching;
 
     Links(GatewayNode node, GatewayPlatform platform, int maxLinks) {
         this.node = node;
@@ -48,11 +52,8 @@ final class Links {
             HttpCaller caller,
             @Nullable SessionSecret session,
             Predicate<SessionSecret> isWaiting) {
-        Leadership leadership = node.leadership();
-        if (!leadership.leaderId().equals(leaderId)) {
-            leaderId = leadership.leaderId();
-            List.copyOf(links.values()).forEach(Link::close);
-        }
+        Leadership leadership = followLeader();
+        watchLeader();
         Key key = new Key(caller, session);
         Link known = links.get(key);
         if (known != null) {
@@ -79,6 +80,32 @@ final class Links {
         links.put(key, link);
         link.onClose(() -> links.remove(key, link));
         return link;
+    }
+
+    /** Closes all links if the leader has changed, which makes their requests retry. */
+    private Leadership followLeader() {
+        Leadership leadership = node.leadership();
+        if (!leadership.leaderId().equals(leaderId)) {
+            leaderId = leadership.leaderId();
+            List.copyOf(links.values()).forEach(Link::close);
+        }
+        return leadership;
+    }
+
+    /** Checks for a leader change while responses are pending. A silent leader closes no link. */
+    private void watchLeader() {
+        if (!isWatching && !platform.isStopping()) {
+            isWatching = true;
+            Future<?> unused = platform.schedule(this::checkLeader, LEADER_CHECK_MILLIS);
+        }
+    }
+
+    private void checkLeader() {
+        isWatching = false;
+        Leadership unused = followLeader();
+        if (!links.values().stream().allMatch(Link::isIdle)) {
+            watchLeader();
+        }
     }
 
     private Optional<Link> oldestIdle(Predicate<SessionSecret> ofSession) {

@@ -61,6 +61,10 @@ public final class ConfigKeys {
                                     "the log format of the previous release, from %d to %d"
                                             .formatted(OLDEST_HELD_FORMAT, Formats.NEWEST)));
 
+    // Elections. With a longer timeout, the gateways would give up before a failover is complete.
+    public static final ConfigKey<Duration> ELECTION_TIMEOUT =
+            setting(duration("election-timeout", ofMillis(800), ofMillis(300), ofSeconds(3)));
+
     // Ports. The first two default to the addresses in this node's member entry.
     static final ConfigKey<Optional<HostPort>> RAFT_ADDRESS = declare(address("raft-address"));
     static final ConfigKey<Optional<HostPort>> CLIENT_ADDRESS = declare(address("client-address"));

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftlock.connection.Connection;
 import io.raftlock.harness.cluster.ScriptedNode;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.ProtocolLimits;
@@ -15,17 +18,23 @@ import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.gateway.Connector;
 import io.raftlock.server.gateway.Follower;
+import io.raftlock.server.gateway.GatewayCaller;
 import io.raftlock.server.gateway.GatewayNode;
+import io.raftlock.server.gateway.GatewayPlatform;
+import io.raftlock.server.gateway.Link;
+import io.raftlock.server.log.Leadership;
 import io.raftlock.server.wire.HttpNumbers;
 import io.raftlock.server.wire.Sockets;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -125,6 +134,81 @@ class GatewayTest {
                     .isEqualTo("77");
         } finally {
             Sockets.stop(threads).awaitUninterruptibly();
+        }
+    }
+
+    @Test
+    void aPendingRequestLeavesASilentLeaderAsSoonAsTheNodeHasLostIt() {
+        SilentCluster cluster = new SilentCluster();
+        Link link =
+                new Links(cluster, cluster, 1)
+                        .get(new HttpCaller("127.0.0.1", "", null, ""), null, session -> false);
+        cluster.runShortTimers();
+        assertThat(link.welcome()).isNotDone();
+
+        cluster.leaderId = "n3";
+        cluster.runShortTimers();
+
+        assertThat(link.welcome().getNow(null)).isInstanceOf(Response.Unknown.class);
+        assertThat(cluster.shortTimers).as("an idle gateway does not poll").isEmpty();
+    }
+
+    /** A leader that never responds, and a clock on which no timeout is ever reached. */
+    private static final class SilentCluster implements GatewayNode, GatewayPlatform {
+        final List<Runnable> shortTimers = new ArrayList<>();
+        String leaderId = "n2";
+
+        void runShortTimers() {
+            List<Runnable> due = List.copyOf(shortTimers);
+            shortTimers.clear();
+            due.forEach(Runnable::run);
+        }
+
+        @Override
+        public Future<?> schedule(Runnable task, long delayMillis) {
+            if (delayMillis < 100) {
+                shortTimers.add(task);
+            }
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public Link toLeader(Leadership leadership, GatewayCaller caller) {
+            return new Link(
+                    this,
+                    null,
+                    (hello, pushes) ->
+                            new Connection(new EmbeddedChannel().eventLoop(), hello, pushes));
+        }
+
+        @Override
+        public Leadership leadership() {
+            return new Leadership("FOLLOWER", 1, false, leaderId);
+        }
+
+        @Override
+        public String addressOfOther(String memberId) {
+            return memberId + ":1";
+        }
+
+        @Override
+        public ClientPort clientPort() {
+            throw new UnsupportedOperationException("this node never leads");
+        }
+
+        @Override
+        public long nanoTime() {
+            return 0;
+        }
+
+        @Override
+        public boolean isStopping() {
+            return false;
+        }
+
+        @Override
+        public InternalLimits limits() {
+            return InternalLimits.STANDARD;
         }
     }
 

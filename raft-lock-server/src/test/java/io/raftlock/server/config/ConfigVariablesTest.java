@@ -69,6 +69,7 @@ class ConfigVariablesTest {
                 insecure: true
                 bootstrap: false
                 hold-format: 6
+                election-timeout: 2s
                 """)
                         .node();
         set(REQUIRED);
@@ -79,7 +80,7 @@ class ConfigVariablesTest {
                 LIMITS_CONNECTIONS=5 LIMITS_OUTSTANDING_COMMANDS=6 LIMITS_LOW_DISK_MIB=7
                 REDIS_ADDRESS=a:5 REDIS_MAX_TTL=2m REDIS_ALLOW_NO_EXPIRY=true
                 REDIS_DATABASES=3 REDIS_ADVERTISED_ADDRESS=b:5 HISTORY_RETENTION=48h HISTORY_SIZE_MIB=17
-                LIMITS_STATE_MIB=4 BOOTSTRAP=false TLS_REQUIRE_EXTENDED_KEY_USAGE=false
+                ELECTION_TIMEOUT=2000ms LIMITS_STATE_MIB=4 BOOTSTRAP=false TLS_REQUIRE_EXTENDED_KEY_USAGE=false
                 SNAPSHOT_INTERVAL=8s SNAPSHOT_MARGIN=9 TLS_CERTIFICATE=/c TLS_KEY=/k
                 TLS_AUTHORITY=/a TLS_MODE=optional INSECURE=true HOLD_FORMAT=6 LOG_LEVEL=DEBUG API_HOSTS=A.example,b
                 """);
@@ -160,6 +161,7 @@ class ConfigVariablesTest {
                     MEMBERS=a:1,b:1   | RAFT_LOCK_MEMBERS: members: found "a:1", expected ID=RAFT/CLIENT
                     MEMBERS=n1=a/a:2  | RAFT_LOCK_MEMBERS: members[0].raft: found "a"
                     API_ADDRESS=a:2   | RAFT_LOCK_API_ADDRESS: api-address: found a:2, which this node already uses
+                    ELECTION_TIMEOUT=299ms | RAFT_LOCK_ELECTION_TIMEOUT: election-timeout: found 299ms, expected a duration from 300ms to 3s
                     REDIS_MAX_TTL=25h | RAFT_LOCK_REDIS_MAX_TTL: redis.max-ttl: found 25h, expected
                     REDIS_DATABASES=0 | RAFT_LOCK_REDIS_DATABASES: redis.databases: found 0, expected
                     HISTORY_SIZE_MIB=1 | RAFT_LOCK_HISTORY_SIZE_MIB: history.size-mib: found 1, expected

@@ -114,6 +114,20 @@ public final class Endpoints {
         return fronts.get(frontPosition).address;
     }
 
+    /** Returns an address that may lead to another node than this one, or null if none does. */
+    @Nullable Address alternativeTo(Address address) {
+        Node node = find(address);
+        boolean mayBeShared =
+                node != null && isFront(address) && (configured == 1 || node.isShared);
+        for (int tried = 0; tried <= ROUNDS_IF_UNLIKELY + 1; tried++) {
+            Address next = next();
+            if (mayBeShared || !next.equals(address)) {
+                return next;
+            }
+        }
+        return null;
+    }
+
     boolean isFront(Address address) {
         Node node = find(address);
         return node != null && !node.isMember && isConfigured(address);

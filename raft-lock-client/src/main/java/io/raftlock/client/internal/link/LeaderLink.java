@@ -24,6 +24,8 @@ import java.util.random.RandomGenerator;
  * reset. If that fails too, its process has probably ended and the others are electing a successor:
  * the link waits at the next node, which announces the successor as soon as there is one.
  *
+ * <p>If the leader stops responding, a {@link SuccessorWatch} looks out for the next one.
+ *
  * <p>Behind a load balancer, the leader's advertised address may be unreachable. The link then
  * reconnects through the balancer until it reaches the leader, at the pace of {@link Redials}.
  *
@@ -67,6 +69,7 @@ public final class LeaderLink {
     private final Settings settings;
     private final Backoff backoff;
     private final Redials redials;
+    private final SuccessorWatch successorWatch;
     private final SearchLog searchLog;
     private final CredentialsCheck credentials;
 
@@ -147,6 +150,8 @@ public final class LeaderLink {
         this.credentials = new CredentialsCheck(settings.hello().login());
         this.backoff = new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, PAUSE_GROWTH, random);
         this.redials = new Redials(random);
+        this.successorWatch =
+                new SuccessorWatch(loop, transport, endpoints, random, settings, this::switchTo);
     }
 
     /** Starts searching for the leader, unless already connected or searching. */
@@ -300,9 +305,22 @@ public final class LeaderLink {
         }
     }
 
-    private void leave(Attempt attempt, String reason, @Nullable Address hint) {
-        if (current != attempt) {
+    private void switchTo(Address successor) {
+        Attempt replaced = current;
+        if (replaced == null) {
             return;
+        }
+        String reason = "has been replaced as the leader";
+        endpoints.failed(replaced.address, reason, loop.nanoTime());
+        if (disconnect(replaced, reason)) {
+            connectTo(successor, Reason.LEADER_HINT);
+        }
+    }
+
+    /** Ends the attempt if it is the current one, and returns whether the search must resume. */
+    private boolean disconnect(Attempt attempt, String reason) {
+        if (current != attempt) {
+            return false;
         }
         LOG.debug("leaving {}: {}", attempt.address, reason);
         current = null;
@@ -314,7 +332,11 @@ public final class LeaderLink {
         if (attempt.up) {
             owner.linkDown();
         }
-        if (closed || current != null || pause != null) {
+        return !closed && current == null && pause == null;
+    }
+
+    private void leave(Attempt attempt, String reason, @Nullable Address hint) {
+        if (!disconnect(attempt, reason)) {
             return;
         }
         if (attempt.awaitsLeader && hint == null) {
@@ -378,6 +400,8 @@ public final class LeaderLink {
         private final Reason why;
         private final NodeConnection node = new NodeConnection(loop, settings, this);
         private Loop.Timer leaderTimer = Loop.Timer.NONE;
+        private String nodeId = "";
+        private boolean wasQuiet;
         private boolean up;
         private boolean awaitsLeader;
         private boolean redialsNext;
@@ -392,8 +416,15 @@ public final class LeaderLink {
 
         @Override
         public void greeted(String nodeId) {
+            this.nodeId = nodeId;
             endpoints.identified(address, nodeId);
             use(this);
+        }
+
+        @Override
+        public void quiet() {
+            wasQuiet = true;
+            successorWatch.leaderQuiet(address, nodeId);
         }
 
         @Override
@@ -530,6 +561,9 @@ public final class LeaderLink {
         void end() {
             leaderTimer.cancel();
             node.close();
+            if (wasQuiet) {
+                successorWatch.stop();
+            }
         }
     }
 }

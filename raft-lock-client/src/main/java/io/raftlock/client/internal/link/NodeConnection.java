@@ -47,6 +47,11 @@ final class NodeConnection implements Transport.Listener {
      */
     private static final long TRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
 
+    /** A node is quiet after this long without a response, or after four round trips if longer. */
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+
+    private static final int QUIET_ROUND_TRIPS = 4;
+
     /** The first version of the protocol that has optional fields. */
     private static final int FIRST_WITH_OPTIONAL_FIELDS = 2;
 
@@ -67,6 +72,9 @@ final class NodeConnection implements Transport.Listener {
     /** The silence timeout, which is raised above the configured value for a distant node. */
     private long silenceNanos;
 
+    /** The shortest response time so far. */
+    private long roundTripNanos = LONGEST_SILENCE_NANOS;
+
     private long handshakeDoneNanos;
     private long silentSince;
 
@@ -85,6 +93,9 @@ final class NodeConnection implements Transport.Listener {
 
         /** The node is late, but may still answer. */
         void late(String reason);
+
+        /** Responses are unusually slow, but not yet overdue. Repeated while that lasts. */
+        void quiet();
 
         /** The connection is of no further use. */
         void failed(String reason);
@@ -181,7 +192,7 @@ final class NodeConnection implements Transport.Listener {
         boolean isTry = asked instanceof Request.Acquire acquire && !acquire.queue();
         long callId = calls.begin(new Call(handler, now, isTry));
         if (isHandshakeDone && !isWatched) {
-            watch(silenceNanos);
+            watch(quietNanos());
         }
         connection.send(
                 new RequestFrame(
@@ -255,6 +266,7 @@ final class NodeConnection implements Transport.Listener {
         } else {
             Call call = calls.end(frame);
             if (call != null) {
+                roundTripNanos = Math.min(roundTripNanos, silentSince - call.sentNanos);
                 call.handler.answered(response, call.sentNanos);
             }
         }
@@ -278,6 +290,10 @@ final class NodeConnection implements Transport.Listener {
         if (connection != null) {
             connection.close();
         }
+    }
+
+    private long quietNanos() {
+        return Math.min(silenceNanos, Math.max(QUIET_NANOS, QUIET_ROUND_TRIPS * roundTripNanos));
     }
 
     private void watch(long delayNanos) {
@@ -304,7 +320,11 @@ final class NodeConnection implements Transport.Listener {
                         .min()
                         .orElseThrow();
         if (left > 0) {
-            watch(Math.min(left, silenceNanos));
+            long untilQuiet = quietNanos() - (now - silentSince);
+            watch(Math.min(left, untilQuiet > 0 ? untilQuiet : quietNanos()));
+            if (untilQuiet <= 0 && now - due <= LATE_TIMER_NANOS) {
+                owner.quiet();
+            }
         } else if (now - due > LATE_TIMER_NANOS) {
             // Answers may be waiting in the socket: they are read before the next check.
             watch(LATE_TIMER_NANOS);

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 
 import java.util.List;
 
-/** Operations that let a node start an election before its timers fire. All of them may block. */
+/** Operations that let a node start an election before its timers fire. They may block. */
 public interface ElectionControl {
     long term();
 
@@ -18,6 +18,9 @@ public interface ElectionControl {
      * node grants pre-votes from then on, until it hears from a leader or votes.
      */
     boolean expireLeader(PeerId leader);
+
+    /** Returns what is left of the election timeout; negative once it is over. Never blocks. */
+    long timeoutLeftMillis();
 
     /** Starts a pre-vote, if this node is a follower whose election timeout is over. */
     void requestPreVotes();

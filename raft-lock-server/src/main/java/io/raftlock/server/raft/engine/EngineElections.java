@@ -85,6 +85,11 @@ public final class EngineElections implements ElectionControl {
     }
 
     @Override
+    public long timeoutLeftMillis() {
+        return call(() -> lastLeaderTimestamp.getLong(node)) - expiredMillis();
+    }
+
+    @Override
     public void requestPreVotes() {
         call(() -> handleElectionTimeout.invoke(node));
     }

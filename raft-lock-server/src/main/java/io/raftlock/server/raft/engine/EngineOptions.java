@@ -43,7 +43,13 @@ public final class EngineOptions {
     private static final int RPC_THREADS = 16;
 
     /** Kept low, since each heartbeat wakes threads on otherwise idle nodes. */
-    static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 5;
+    private static final int MIN_HEARTBEATS_PER_TIMEOUT = 5;
+
+    /**
+     * Well below the shortest configurable election timeout, so that nodes with different timeouts
+     * work together while the setting is being changed.
+     */
+    static final int MAX_HEARTBEAT_MILLIS = 160;
 
     private EngineOptions() {}
 
@@ -91,7 +97,10 @@ public final class EngineOptions {
     private static RaftOptions raftOptions(Tuning tuning) {
         RaftOptions options = new RaftOptions();
         options.setMaxElectionDelayMs(tuning.electionDelayMillis());
-        options.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION_TIMEOUT);
+        options.setElectionHeartbeatFactor(
+                Math.max(
+                        MIN_HEARTBEATS_PER_TIMEOUT,
+                        (tuning.electionTimeoutMillis() - 1) / MAX_HEARTBEAT_MILLIS + 1));
         // Pipelining affects only the receiver, where it can cause a 15 s stall after a connection
         // reset.
         options.setReplicatorPipeline(false);

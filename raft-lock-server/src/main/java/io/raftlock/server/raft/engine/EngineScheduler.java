@@ -2,8 +2,6 @@ package io.raftlock.server.raft.engine;
 
 import com.alipay.sofa.jraft.core.Scheduler;
 
-import io.raftlock.server.raft.Tuning;
-
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -26,15 +24,12 @@ record EngineScheduler(Scheduler timer, Executor executor) implements Scheduler 
      */
     static final long MAX_DELAY_MILLIS = 1_000;
 
-    private static final long HEARTBEAT_MILLIS =
-            Tuning.DEFAULT.electionTimeoutMillis() / EngineOptions.HEARTBEATS_PER_ELECTION_TIMEOUT;
-
     @Override
     public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
         long millis = unit.toMillis(delay);
         return timer.schedule(
                 () -> dispatch(command),
-                millis > MAX_DELAY_MILLIS ? HEARTBEAT_MILLIS : millis,
+                millis > MAX_DELAY_MILLIS ? EngineOptions.MAX_HEARTBEAT_MILLIS : millis,
                 TimeUnit.MILLISECONDS);
     }
 

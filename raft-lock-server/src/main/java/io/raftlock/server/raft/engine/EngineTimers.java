@@ -84,23 +84,18 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
         }
     }
 
-    /**
-     * Makes a follower check its leader more often. This timer's only purpose is to detect that the
-     * leader has been silent for an election timeout. The engine checks once per timeout, so it
-     * would notice up to one timeout late, and another one if its pre-vote came too early for
-     * another node.
-     */
+    /** Makes a follower without a leader retry its pre-vote more often than once per timeout. */
     record LeaderChecks(Timer timer) implements Timer {
-        /**
-         * Checks per election timeout. With more, a node whose pre-votes fail would retry too soon
-         * for another node to succeed.
-         */
         static final int PER_TIMEOUT = 3;
+
+        /** With less, a node whose pre-votes fail would retry too soon for another to succeed. */
+        private static final long MIN_INTERVAL_MILLIS = 250;
 
         @Override
         public Timeout newTimeout(TimerTask check, long delay, TimeUnit unit) {
-            return timer.newTimeout(
-                    check, unit.toMillis(delay) / PER_TIMEOUT, TimeUnit.MILLISECONDS);
+            long millis = unit.toMillis(delay);
+            long checks = Math.max(1, Math.min(PER_TIMEOUT, millis / MIN_INTERVAL_MILLIS));
+            return timer.newTimeout(check, millis / checks, TimeUnit.MILLISECONDS);
         }
 
         @Override

@@ -166,6 +166,11 @@ final class GroupProgress implements AutoCloseable {
         }
 
         @Override
+        public long electionTimeoutMillis() {
+            return settings.tuning().electionTimeoutMillis();
+        }
+
+        @Override
         public String leaderId() {
             return leadership.hint().now().leaderId();
         }

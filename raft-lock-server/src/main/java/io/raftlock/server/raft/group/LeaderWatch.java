@@ -19,7 +19,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Runs an {@link EarlyElection} and a {@link ReplayHandover} when they are due, on one thread. */
+/**
+ * Runs a node's {@link ElectionTimer}, {@link EarlyElection} and {@link ReplayHandover} on one
+ * thread.
+ */
 final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
 
@@ -30,12 +33,10 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     LeaderWatch(Node node, NettyRpcServer server, TransportSettings transport) {
         EngineElections engine = new EngineElections(node);
         ReplayHandover handover = new ReplayHandover(engine, this);
-        EarlyElection election =
-                new EarlyElection(
-                        node.getNodeId().getPeerId(),
-                        engine,
-                        node.getOptions().getElectionTimeoutMs(),
-                        this);
+        PeerId self = node.getNodeId().getPeerId();
+        int timeoutMillis = node.getOptions().getElectionTimeoutMs();
+        EarlyElection election = new EarlyElection(self, engine, timeoutMillis, this);
+        new ElectionTimer(self, engine, timeoutMillis, this).start();
         detector = new CrashDetector(transport, peer -> schedule(() -> election.crashed(peer), 0));
         server.reportLeadersTo(detector, () -> schedule(handover::followed, 0));
         node.addReplicatorStateListener(new ElectionListener(() -> schedule(handover::elected, 0)));

@@ -36,7 +36,9 @@ public final class ProgressWatch {
     private static final long MAX_STEP_MILLIS = 500;
 
     private static final long TRANSFER_MILLIS = 400;
-    private static final long WITHDRAWAL_MILLIS = 3_000;
+
+    /** How long a leader that gives way stays silent after its followers' election timeout. */
+    private static final long ELECTION_MILLIS = 2_200;
 
     private final String nodeId;
     private final WatchedNode node;
@@ -142,7 +144,8 @@ public final class ProgressWatch {
                 node.transferTo(successor.get());
                 withdrawFromMillis += TRANSFER_MILLIS;
             }
-            withdrawUntilMillis = withdrawFromMillis + WITHDRAWAL_MILLIS;
+            withdrawUntilMillis =
+                    withdrawFromMillis + node.electionTimeoutMillis() + ELECTION_MILLIS;
         }
         node.setWithdrawn(
                 (nowMillis >= withdrawFromMillis && nowMillis < withdrawUntilMillis)

@@ -10,6 +10,8 @@ import java.util.concurrent.Executor;
 public interface WatchedNode {
     Sample sample();
 
+    long electionTimeoutMillis();
+
     /** Returns the leader that the engine has last announced, or empty. */
     String leaderId();
 

@@ -106,6 +106,13 @@ class EngineTimersTest {
     }
 
     @Test
+    void aShortElectionTimeoutLeavesOtherCandidatesTimeBetweenRetries() {
+        ManualTimer timer = new ManualTimer();
+        new EngineTimers.LeaderChecks(timer).newTimeout(at -> {}, 300, TimeUnit.MILLISECONDS);
+        assertThat(timer.waiting).singleElement().returns(Duration.ofMillis(300), w -> w.delay);
+    }
+
+    @Test
     void aTaskThatRestartsItselfHasOneTimeout() throws Exception {
         ManualTimer timer = new ManualTimer();
         AtomicInteger checks = new AtomicInteger();

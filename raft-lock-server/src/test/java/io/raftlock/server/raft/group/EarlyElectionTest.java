@@ -126,6 +126,39 @@ class EarlyElectionTest {
         assertThat(engine.hasLeader).isFalse();
     }
 
+    @Test
+    void afterASilentTimeoutANodeAsksInItsOwnTurnsForAThirdOfTheTimeout() {
+        new ElectionTimer(FIRST, engine, TIMEOUT_MILLIS, clock).start();
+        clock.advance(200);
+        engine.heardMillis = 200;
+
+        clock.advance(60_000);
+
+        assertThat(engine.preVotes)
+                .containsExactly(1024L, 1072L, 1120L, 1168L, 1216L, 1264L, 1312L);
+    }
+
+    @Test
+    void theTimerStartsOverWithEachLeader() {
+        new ElectionTimer(SECOND, engine, TIMEOUT_MILLIS, clock).start();
+        clock.advance(10_000);
+        engine.preVotes.clear();
+        engine.heardMillis = 10_000;
+
+        clock.advance(850);
+
+        assertThat(engine.preVotes).containsExactly(10_840L);
+    }
+
+    @Test
+    void theTimerOfANodeThatIsNoVoterStartsNothing() {
+        new ElectionTimer(new PeerId("10.0.0.4", 1), engine, TIMEOUT_MILLIS, clock).start();
+
+        clock.advance(60_000);
+
+        assertThat(engine.preVotes).isEmpty();
+    }
+
     private EarlyElection at(PeerId self) {
         return new EarlyElection(self, engine, TIMEOUT_MILLIS, clock);
     }
@@ -135,6 +168,12 @@ class EarlyElectionTest {
         int abandonedVotes;
         long term = 1;
         boolean hasLeader = true;
+        long heardMillis;
+
+        @Override
+        public long timeoutLeftMillis() {
+            return heardMillis + TIMEOUT_MILLIS - clock.nowMillis;
+        }
 
         @Override
         public long term() {

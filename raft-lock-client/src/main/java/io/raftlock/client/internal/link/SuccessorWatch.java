@@ -1,0 +1,171 @@
+package io.raftlock.client.internal.link;
+
+import io.raftlock.client.internal.base.Backoff;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Listens at a second node while the leader is quiet, to learn of a successor as soon as one is
+ * elected. A dead host or a partition closes no connection, and looks just like a slow leader.
+ * Owned by the loop.
+ *
+ * <p>An overloaded leader makes all clients do this at once. Each therefore has at most one extra
+ * connection, keeps it while the leader stays slow, and backs off if it fails.
+ */
+final class SuccessorWatch {
+    /** How long the connection is kept after the leader was last quiet. */
+    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Keeps a node with outdated news from drawing the client away from a slow leader nonstop. */
+    private static final long PAUSE_AFTER_SWITCH_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+
+    /** Needs no session, and a follower responds with the leader's address. */
+    private static final Request PROBE = new Request.Describe(new LockName("ping"));
+
+    private final Loop loop;
+    private final Transport transport;
+    private final Endpoints endpoints;
+    private final LeaderLink.Settings settings;
+    private final Consumer<Address> onSuccessor;
+    private final Backoff pauses;
+
+    private @Nullable Listener listener;
+    private Loop.Timer linger = Loop.Timer.NONE;
+    private long nextConnectNanos;
+
+    SuccessorWatch(
+            Loop loop,
+            Transport transport,
+            Endpoints endpoints,
+            RandomGenerator random,
+            LeaderLink.Settings settings,
+            Consumer<Address> onSuccessor) {
+        this.loop = loop;
+        this.transport = transport;
+        this.endpoints = endpoints;
+        this.settings = settings;
+        this.onSuccessor = onSuccessor;
+        pauses = new Backoff(FIRST_PAUSE_NANOS, LINGER_NANOS, 2, random);
+        nextConnectNanos = loop.nanoTime();
+    }
+
+    /** Starts or continues to listen. Called repeatedly while the leader is quiet. */
+    void leaderQuiet(Address leader, String leaderId) {
+        linger.cancel();
+        linger = loop.schedule(this::stop, LINGER_NANOS);
+        long nowNanos = loop.nanoTime();
+        if (listener != null || nowNanos - nextConnectNanos < 0) {
+            return;
+        }
+        Address other = endpoints.alternativeTo(leader);
+        if (other != null) {
+            nextConnectNanos = nowNanos + pauses.nextNanos();
+            listener = new Listener(other, leader, leaderId);
+            listener.node.open(transport, other);
+        }
+    }
+
+    void stop() {
+        linger.cancel();
+        pauses.reset();
+        disconnect();
+    }
+
+    private void disconnect() {
+        if (listener != null) {
+            listener.node.close();
+            listener = null;
+        }
+    }
+
+    private void found(Address successor) {
+        stop();
+        nextConnectNanos = loop.nanoTime() + PAUSE_AFTER_SWITCH_NANOS;
+        onSuccessor.accept(successor);
+    }
+
+    /** The connection to the second node. */
+    private final class Listener implements NodeConnection.Owner {
+        private final NodeConnection node = new NodeConnection(loop, settings, this);
+        private final Address address;
+        private final String leaderId;
+
+        /**
+         * The quiet leader's advertised address. If the client may have reached it through a load
+         * balancer or an alias, this is null until the response to the probe supplies it.
+         */
+        private @Nullable Address advertised;
+
+        Listener(Address address, Address leader, String leaderId) {
+            this.address = address;
+            this.leaderId = leaderId;
+            advertised = endpoints.isFront(leader) ? null : leader;
+        }
+
+        @Override
+        public void greeted(String nodeId) {
+            if (nodeId.equals(leaderId)) {
+                disconnect();
+            } else {
+                node.send(PROBE, (response, sentNanos) -> answered(response));
+            }
+        }
+
+        private void answered(Response response) {
+            // Only a leader checks the caller's rights.
+            if (response instanceof Response.LockFree
+                    || response instanceof Response.LockHeld
+                    || (response instanceof Response.Refused refused
+                            && refused.code() == ErrorCode.DENIED)) {
+                found(address);
+            }
+        }
+
+        @Override
+        public void leaderNamed(@Nullable Address leader, boolean isPush) {
+            node.dropCalls();
+            if (advertised == null && !isPush) {
+                advertised = leader;
+            } else if (leader != null && !leader.equals(advertised)) {
+                endpoints.learn(leader);
+                found(leader);
+            }
+        }
+
+        @Override
+        public void late(String reason) {
+            disconnect();
+        }
+
+        @Override
+        public void failed(String reason) {
+            disconnect();
+        }
+
+        @Override
+        public void denied(Response.Refused refused) {
+            disconnect();
+        }
+
+        @Override
+        public void quiet() {}
+
+        @Override
+        public void membersNamed(List<Address> members) {}
+
+        @Override
+        public void pushed(Response response) {}
+    }
+}

@@ -1,0 +1,74 @@
+package io.raftlock.server.raft.group;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+
+import io.raftlock.server.raft.engine.ElectionControl;
+
+import java.util.List;
+
+/**
+ * Starts a pre-vote as soon as the election timeout is over; the engine only polls for that. Owned
+ * by the thread of its scheduler.
+ *
+ * <p>All followers time out at nearly the same moment. To avoid split votes, they take turns in the
+ * order of their addresses. The turns repeat for a third of the timeout, because a voter that got a
+ * later heartbeat still denies pre-votes. After that, retries are left to the engine.
+ */
+final class ElectionTimer {
+    /** A turn must outlast a round trip, so it grows with the timeout. */
+    private static final int TURNS_PER_TIMEOUT = 50;
+
+    private final PeerId self;
+    private final ElectionControl engine;
+    private final long timeoutMillis;
+    private final EarlyElection.Scheduler scheduler;
+
+    ElectionTimer(
+            PeerId self,
+            ElectionControl engine,
+            long timeoutMillis,
+            EarlyElection.Scheduler scheduler) {
+        this.self = self;
+        this.engine = engine;
+        this.timeoutMillis = timeoutMillis;
+        this.scheduler = scheduler;
+    }
+
+    void start() {
+        scheduler.schedule(this::check, 0);
+    }
+
+    private void check() {
+        long leftMillis = engine.timeoutLeftMillis();
+        if (leftMillis > 0) {
+            // A heartbeat can shorten a timeout that the election backoff has extended.
+            scheduler.schedule(this::check, Math.min(leftMillis, timeoutMillis));
+        } else if (-leftMillis > timeoutMillis / 3 || !scheduleTurn(-leftMillis)) {
+            scheduler.schedule(this::check, timeoutMillis);
+        }
+    }
+
+    /** Schedules this node's next turn, or returns false if it is not a voter. */
+    private boolean scheduleTurn(long overdueMillis) {
+        List<String> voters = engine.voters().stream().map(PeerId::toString).sorted().toList();
+        int rank = voters.indexOf(self.toString());
+        if (rank < 0) {
+            return false;
+        }
+        long turnMillis = timeoutMillis / TURNS_PER_TIMEOUT;
+        long roundMillis = voters.size() * turnMillis;
+        long offsetMillis = rank * turnMillis + turnMillis / 2;
+        scheduler.schedule(
+                this::takeTurn,
+                roundMillis - Math.floorMod(overdueMillis - offsetMillis, roundMillis));
+        return true;
+    }
+
+    private void takeTurn() {
+        try {
+            engine.requestPreVotes();
+        } finally {
+            check();
+        }
+    }
+}
