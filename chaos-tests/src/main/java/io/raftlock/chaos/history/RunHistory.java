@@ -16,11 +16,16 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** All events of a run in order of time, with the calls and faults joined from them. Immutable. */
 public final class RunHistory {
     private final List<Event> events;
+
+    /** A cache, because checkers look up rare events among millions again and again. */
+    private final Map<Class<?>, List<Event>> byType = new ConcurrentHashMap<>();
+
     private final List<String> problems;
     private final List<Operation> operations;
     private final Map<Long, Operation> byCall = new HashMap<>();
@@ -105,7 +110,10 @@ public final class RunHistory {
 
     /** Returns the events of one type, in order of time. */
     public <T extends Event> Stream<T> all(Class<T> type) {
-        return events.stream().filter(type::isInstance).map(type::cast);
+        return byType
+                .computeIfAbsent(type, key -> events.stream().filter(key::isInstance).toList())
+                .stream()
+                .map(type::cast);
     }
 
     /** Returns all calls, in the order in which they began. */
