@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The calls whose callers are waiting, kept apart from the state that a failure may corrupt. Every
- * call is registered here, so a linked list is used to avoid hashing. For use by any thread: the
- * links are guarded by {@code this}.
+ * The calls whose callers are waiting. They are tracked apart from the rest of the client's state,
+ * which an internal error may corrupt, so that they can still be failed. Every call is registered
+ * here, so a linked list is used to avoid hashing. For use by any thread: the links are guarded by
+ * {@code this}.
  */
 final class AwaitedCalls {
     private @Nullable Entry newest;
@@ -18,13 +19,13 @@ final class AwaitedCalls {
     /** One call. */
     final class Entry {
         private final CallPromise<?> promise;
-        private final Consumer<Throwable> fail;
+        private final Consumer<Throwable> onFailure;
         private @Nullable Entry older;
         private @Nullable Entry newer;
 
-        private Entry(CallPromise<?> promise, Consumer<Throwable> fail) {
+        private Entry(CallPromise<?> promise, Consumer<Throwable> onFailure) {
             this.promise = promise;
-            this.fail = fail;
+            this.onFailure = onFailure;
         }
 
         void remove() {
@@ -32,7 +33,7 @@ final class AwaitedCalls {
         }
 
         void fail(Throwable cause) {
-            fail.accept(cause);
+            onFailure.accept(cause);
             if (contains(this)) {
                 // The promise was already settled, but the failure kept its caller from being
                 // woken.
@@ -43,8 +44,8 @@ final class AwaitedCalls {
     }
 
     /** Adds a call until its caller has been woken or has given up. */
-    Entry add(CallPromise<?> promise, Consumer<Throwable> fail) {
-        Entry entry = new Entry(promise, fail);
+    Entry add(CallPromise<?> promise, Consumer<Throwable> onFailure) {
+        Entry entry = new Entry(promise, onFailure);
         promise.afterSettling(entry::remove);
         synchronized (this) {
             entry.older = newest;
@@ -74,7 +75,7 @@ final class AwaitedCalls {
         entry.newer = null;
     }
 
-    /** Returns a copy, the oldest first. */
+    /** Returns a snapshot of the calls, oldest first. */
     synchronized List<Entry> all() {
         List<Entry> all = new ArrayList<>();
         for (Entry entry = newest; entry != null; entry = entry.older) {

@@ -10,23 +10,23 @@ public final class Backoff {
     private final double longestNanos;
     private final double growth;
     private final RandomGenerator random;
-    private double next;
+    private double intervalNanos;
 
     public Backoff(double firstNanos, double longestNanos, double growth, RandomGenerator random) {
         this.firstNanos = firstNanos;
         this.longestNanos = longestNanos;
         this.growth = growth;
         this.random = random;
-        this.next = firstNanos;
+        this.intervalNanos = firstNanos;
     }
 
     public long nextNanos() {
-        double pause = next;
-        next = Math.min(longestNanos, next * growth);
+        double pause = intervalNanos;
+        intervalNanos = Math.min(longestNanos, intervalNanos * growth);
         return (long) (pause * (1 + random.nextDouble()) / 2);
     }
 
     public void reset() {
-        next = firstNanos;
+        intervalNanos = firstNanos;
     }
 }

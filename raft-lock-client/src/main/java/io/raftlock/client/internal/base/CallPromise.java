@@ -10,8 +10,8 @@ import java.util.function.Supplier;
  * the caller giving up. The first attempt wins, so a call is never both granted and timed out.
  */
 public final class CallPromise<T> {
-    private final AtomicReference<@Nullable Object> settled = new AtomicReference<>();
-    private final Runnable wake;
+    private final AtomicReference<@Nullable Object> outcome = new AtomicReference<>();
+    private final Runnable wakeCaller;
 
     /** Set before the promise is shared with other threads. */
     private Runnable afterSettling = () -> {};
@@ -28,8 +28,8 @@ public final class CallPromise<T> {
         GIVEN_UP
     }
 
-    private CallPromise(Runnable wake) {
-        this.wake = wake;
+    private CallPromise(Runnable wakeCaller) {
+        this.wakeCaller = wakeCaller;
     }
 
     /** Creates a promise for a caller that blocks in {@link #await}. */
@@ -46,10 +46,10 @@ public final class CallPromise<T> {
     /**
      * Creates a promise for a caller that does not block.
      *
-     * @param wake runs on the thread that settles the promise, and must not block
+     * @param wakeCaller runs on the thread that settles the promise, and must not block
      */
-    public static <T> CallPromise<T> withCallback(Runnable wake) {
-        return new CallPromise<>(wake);
+    public static <T> CallPromise<T> withCallback(Runnable wakeCaller) {
+        return new CallPromise<>(wakeCaller);
     }
 
     public boolean complete(T value) {
@@ -62,11 +62,11 @@ public final class CallPromise<T> {
 
     /** Gives up the call. Returns false if it was already settled. */
     public boolean giveUp() {
-        boolean first = settled.compareAndSet(null, GivenUp.GIVEN_UP);
-        if (first) {
+        boolean isFirst = outcome.compareAndSet(null, GivenUp.GIVEN_UP);
+        if (isFirst) {
             afterSettling.run();
         }
-        return first;
+        return isFirst;
     }
 
     /** Sets the task that runs once the caller has been woken, or has given up. */
@@ -75,26 +75,26 @@ public final class CallPromise<T> {
     }
 
     void wakeAgain() {
-        if (settled.get() != GivenUp.GIVEN_UP) {
-            wake.run();
+        if (outcome.get() != GivenUp.GIVEN_UP) {
+            wakeCaller.run();
         }
     }
 
     public boolean isSettled() {
-        return settled.get() != null;
+        return outcome.get() != null;
     }
 
     public boolean hasValue() {
-        return settled.get() instanceof Value<?>;
+        return outcome.get() instanceof Value<?>;
     }
 
     private boolean settle(Object result) {
-        boolean first = settled.compareAndSet(null, result);
-        if (first) {
-            wake.run();
+        boolean isFirst = outcome.compareAndSet(null, result);
+        if (isFirst) {
+            wakeCaller.run();
             afterSettling.run();
         }
-        return first;
+        return isFirst;
     }
 
     /** Waits regardless of interrupts, and restores the interrupt flag afterwards. */
@@ -104,33 +104,34 @@ public final class CallPromise<T> {
             loop.park(this, Long.MAX_VALUE);
             interrupted |= Thread.interrupted();
         }
-        restore(interrupted);
+        restoreInterrupt(interrupted);
     }
 
     /** Waits as {@link #await(Loop)} does, but not beyond the deadline on the loop's clock. */
     public void await(Loop loop, long deadlineNanos) {
         boolean interrupted = false;
-        for (long left = deadlineNanos - loop.nanoTime();
-                left > 0 && !isSettled();
-                left = deadlineNanos - loop.nanoTime()) {
-            loop.park(this, left);
+        for (long remainingNanos = deadlineNanos - loop.nanoTime();
+                remainingNanos > 0 && !isSettled();
+                remainingNanos = deadlineNanos - loop.nanoTime()) {
+            loop.park(this, remainingNanos);
             interrupted |= Thread.interrupted();
         }
-        restore(interrupted);
+        restoreInterrupt(interrupted);
     }
 
     /**
-     * Waits until settled, until the deadline, or until interrupted; leaves the interrupt flag set.
+     * Waits until the promise is settled, the deadline passes, or the thread is interrupted. Leaves
+     * the interrupt flag set.
      */
     public void awaitInterruptibly(Loop loop, long deadlineNanos) {
-        for (long left = deadlineNanos - loop.nanoTime();
-                left > 0 && !isSettled() && !Thread.currentThread().isInterrupted();
-                left = deadlineNanos - loop.nanoTime()) {
-            loop.park(this, left);
+        for (long remainingNanos = deadlineNanos - loop.nanoTime();
+                remainingNanos > 0 && !isSettled() && !Thread.currentThread().isInterrupted();
+                remainingNanos = deadlineNanos - loop.nanoTime()) {
+            loop.park(this, remainingNanos);
         }
     }
 
-    private static void restore(boolean interrupted) {
+    private static void restoreInterrupt(boolean interrupted) {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -139,11 +140,11 @@ public final class CallPromise<T> {
     /**
      * Returns the value, or throws the failure.
      *
-     * @throws IllegalStateException if it is not settled, or was given up
+     * @throws IllegalStateException if the promise is not settled, or was given up
      */
     @SuppressWarnings("unchecked") // only complete() makes a Value
     public T get() {
-        Object result = settled.get();
+        Object result = outcome.get();
         if (result instanceof Failure failure) {
             throw failure.exception.get();
         }

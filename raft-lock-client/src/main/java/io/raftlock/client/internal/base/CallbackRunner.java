@@ -16,13 +16,18 @@ final class CallbackRunner implements Runnable {
      */
     private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final Queue<Runnable> waiting;
-    private final Set<CallbackRunner> serving;
+    private final Queue<Runnable> queue;
+    private final Set<CallbackRunner> servingRunners;
     private final Runnable onEnd;
     private volatile @Nullable Thread thread;
-    private volatile @Nullable Runnable running;
+    private volatile @Nullable Runnable currentCallback;
+
+    /** Whether a check found this runner blocked, and removed it from the serving runners. */
     private volatile boolean isSuspended;
-    private @Nullable Runnable observed;
+
+    /** The callback that was running at the last check. */
+    private @Nullable Runnable observedCallback;
+
     private long observedSinceNanos;
 
     /** What the runner is doing. */
@@ -35,11 +40,11 @@ final class CallbackRunner implements Runnable {
     }
 
     /**
-     * @param serving contains this runner until it ends, except while it is blocked
+     * @param servingRunners contains this runner until it ends, except while it is blocked
      */
-    CallbackRunner(Queue<Runnable> waiting, Set<CallbackRunner> serving, Runnable onEnd) {
-        this.waiting = waiting;
-        this.serving = serving;
+    CallbackRunner(Queue<Runnable> queue, Set<CallbackRunner> servingRunners, Runnable onEnd) {
+        this.queue = queue;
+        this.servingRunners = servingRunners;
         this.onEnd = onEnd;
     }
 
@@ -47,61 +52,61 @@ final class CallbackRunner implements Runnable {
     public void run() {
         thread = Thread.currentThread();
         try {
-            for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
-                running = next;
+            for (Runnable next = queue.poll(); next != null; next = queue.poll()) {
+                currentCallback = next;
                 next.run();
                 // An interrupt was meant for this callback, not for the next one.
                 boolean unused = Thread.interrupted();
                 if (isSuspended) {
                     isSuspended = false;
-                    serving.add(this);
+                    servingRunners.add(this);
                 }
             }
         } finally {
-            running = null;
-            serving.remove(this);
+            currentCallback = null;
+            servingRunners.remove(this);
             onEnd.run();
         }
     }
 
-    /** Whether its callback is sleeping or waiting for another thread. */
+    /** Whether the current callback is sleeping or waiting for another thread. */
     boolean isWaiting() {
-        Thread runner = thread;
-        if (running == null || runner == null) {
+        Thread runnerThread = thread;
+        if (currentCallback == null || runnerThread == null) {
             return false;
         }
-        return switch (runner.getState()) {
+        return switch (runnerThread.getState()) {
             case WAITING, TIMED_WAITING, BLOCKED -> true;
             case NEW, RUNNABLE, TERMINATED -> false;
         };
     }
 
-    /** Returns its state, and removes it from the serving runners if it is blocked. */
+    /** Returns this runner's state, and removes it from the serving runners if it is blocked. */
     State check(long nowNanos) {
-        Runnable now = running;
-        if (now == null) {
+        Runnable callback = currentCallback;
+        if (callback == null) {
             return State.SERVING;
         }
-        if (now != observed) {
-            observed = now;
+        if (callback != observedCallback) {
+            observedCallback = callback;
             observedSinceNanos = nowNanos;
         }
-        boolean isLong = nowNanos - observedSinceNanos >= SHORT_NANOS;
-        if (isWaiting() || (isLong && isInSystemCall())) {
-            serving.remove(this);
+        boolean isLongRunning = nowNanos - observedSinceNanos >= SHORT_NANOS;
+        if (isWaiting() || (isLongRunning && isInSystemCall())) {
+            servingRunners.remove(this);
             isSuspended = true;
             return State.BLOCKED;
         }
-        return isLong ? State.COMPUTING : State.SERVING;
+        return isLongRunning ? State.COMPUTING : State.SERVING;
     }
 
     /**
      * Whether the thread is in a native call such as a socket read, which Java reports as runnable.
      */
     private boolean isInSystemCall() {
-        Thread runner = thread;
+        Thread runnerThread = thread;
         StackTraceElement[] stack =
-                runner == null ? new StackTraceElement[0] : runner.getStackTrace();
+                runnerThread == null ? new StackTraceElement[0] : runnerThread.getStackTrace();
         return stack.length > 0 && stack[0].isNativeMethod();
     }
 }

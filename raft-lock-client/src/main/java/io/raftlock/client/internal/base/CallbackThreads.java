@@ -19,9 +19,9 @@ import java.util.function.Predicate;
 
 /**
  * Runs callbacks on one thread while they are short, since waking another thread costs more than
- * they do. Starts more threads as soon as one blocks, because it may wait for callbacks behind it.
- * So there are as many threads as blocked callbacks, limited only by the system. For use by any
- * thread.
+ * running them. Starts more threads as soon as a callback blocks, because it may be waiting for one
+ * that is queued behind it. So there are as many threads as blocked callbacks, limited only by the
+ * system. For use by any thread.
  */
 public final class CallbackThreads implements Executor {
     private static final ClientLog LOG = new ClientLog(CallbackThreads.class);
@@ -30,7 +30,7 @@ public final class CallbackThreads implements Executor {
     /** Interval between two checks for blocked runners, while callbacks wait. */
     private static final long CHECK_MILLIS = 2;
 
-    private static final long OUT_OF_THREADS_MILLIS = 100;
+    private static final long THREAD_START_RETRY_MILLIS = 100;
 
     /** The limit on runners for CPU-bound callbacks, which more threads would not speed up. */
     private static final int MAX_COMPUTING = 1_000;
@@ -39,19 +39,20 @@ public final class CallbackThreads implements Executor {
     private final ScheduledThreadPoolExecutor timer;
 
     private final ThreadPoolExecutor pool;
-    private final Predicate<Runnable> spare;
-    private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+    private final Predicate<Runnable> fallback;
+    private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
 
     /** Runners that will take the next callbacks: all except those found blocked. */
-    private final Set<CallbackRunner> serving = ConcurrentHashMap.newKeySet();
+    private final Set<CallbackRunner> servingRunners = ConcurrentHashMap.newKeySet();
 
-    private final AtomicBoolean isCheckDue = new AtomicBoolean();
-    private final AtomicBoolean isPromptCheckDue = new AtomicBoolean();
+    private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
+    private final AtomicBoolean isImmediateCheckScheduled = new AtomicBoolean();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
-    private volatile @Nullable CallbackRunner newest;
+    private volatile @Nullable CallbackRunner newestRunner;
 
     /**
-     * Set until the next check, because trying to start a thread for every callback would be slow.
+     * Whether a thread failed to start. Stays set until the next check, because trying again for
+     * every callback would be slow.
      */
     private volatile boolean isOutOfThreads;
 
@@ -60,11 +61,11 @@ public final class CallbackThreads implements Executor {
     }
 
     /**
-     * @param spare runs a task for which no thread can be started, and returns whether it accepted
-     *     the task
+     * @param fallback runs a task for which no thread can be started, and returns whether it
+     *     accepted the task
      */
-    CallbackThreads(ThreadFactory factory, Predicate<Runnable> spare) {
-        this.spare = spare;
+    CallbackThreads(ThreadFactory factory, Predicate<Runnable> fallback) {
+        this.fallback = fallback;
         pool =
                 new ThreadPoolExecutor(
                         0,
@@ -81,71 +82,72 @@ public final class CallbackThreads implements Executor {
     /** Runs the task soon, even if all others block. */
     @Override
     public void execute(Runnable task) {
-        waiting.add(task);
+        queue.add(task);
         serveWaiting();
     }
 
     /**
-     * Queues all tasks before it wakes a runner, which would otherwise run dry between two of them.
+     * Queues all tasks before it wakes a runner, which would otherwise find the queue empty between
+     * two of them.
      */
     void executeAll(List<? extends Runnable> tasks) {
-        waiting.addAll(tasks);
+        queue.addAll(tasks);
         serveWaiting();
         if (tasks.size() > 1) {
             // The first task may block, and there may be no later task to trigger a check.
-            scheduleCheck(isCheckDue, CHECK_MILLIS);
+            scheduleCheck(isCheckScheduled, CHECK_MILLIS);
         }
     }
 
     private void serveWaiting() {
-        CallbackRunner latest = newest;
-        if (serving.isEmpty() && !isOutOfThreads) {
+        CallbackRunner runner = newestRunner;
+        if (servingRunners.isEmpty() && !isOutOfThreads) {
             boolean unused = startRunner();
-        } else if (latest != null && latest.isWaiting()) {
-            scheduleCheck(isPromptCheckDue, 0);
+        } else if (runner != null && runner.isWaiting()) {
+            scheduleCheck(isImmediateCheckScheduled, 0);
         } else {
-            scheduleCheck(isCheckDue, CHECK_MILLIS);
+            scheduleCheck(isCheckScheduled, CHECK_MILLIS);
         }
     }
 
     private boolean startRunner() {
-        CallbackRunner runner = new CallbackRunner(waiting, serving, this::resume);
-        serving.add(runner);
-        newest = runner;
+        CallbackRunner runner = new CallbackRunner(queue, servingRunners, this::resume);
+        servingRunners.add(runner);
+        newestRunner = runner;
         try {
             pool.execute(runner);
             return true;
         } catch (Error noThread) {
-            if (spare.test(runner)) {
+            if (fallback.test(runner)) {
                 return true;
             }
             isOutOfThreads = true;
-            serving.remove(runner);
+            servingRunners.remove(runner);
             if (hasWarned.compareAndSet(false, true)) {
                 LOG.warn(
                         "{} callbacks are blocked and no more threads can be started: other callbacks wait until one of them ends",
                         pool.getPoolSize(),
                         noThread);
             }
-            scheduleCheck(isCheckDue, OUT_OF_THREADS_MILLIS);
+            scheduleCheck(isCheckScheduled, THREAD_START_RETRY_MILLIS);
             return false;
         }
     }
 
-    private void scheduleCheck(AtomicBoolean isDue, long delayMillis) {
-        if (!waiting.isEmpty() && isDue.compareAndSet(false, true)) {
+    private void scheduleCheck(AtomicBoolean isScheduled, long delayMillis) {
+        if (!queue.isEmpty() && isScheduled.compareAndSet(false, true)) {
             try {
                 Future<?> unused =
                         timer.schedule(
                                 () -> {
-                                    isDue.set(false);
+                                    isScheduled.set(false);
                                     checkRunners();
                                 },
                                 delayMillis,
                                 TimeUnit.MILLISECONDS);
             } catch (Error noThread) {
                 // The next callback tries again.
-                isDue.set(false);
+                isScheduled.set(false);
             }
         }
     }
@@ -155,27 +157,27 @@ public final class CallbackThreads implements Executor {
      * blocked in this check, so that hundreds of blocking callbacks all start within a few checks.
      */
     private void checkRunners() {
-        int blocked = 0;
-        int computing = 0;
+        int blockedCount = 0;
+        int computingCount = 0;
         long now = System.nanoTime();
-        for (CallbackRunner runner : serving) {
+        for (CallbackRunner runner : servingRunners) {
             switch (runner.check(now)) {
-                case BLOCKED -> blocked++;
-                case COMPUTING -> computing++;
+                case BLOCKED -> blockedCount++;
+                case COMPUTING -> computingCount++;
                 case SERVING -> {}
             }
         }
-        int missing = 0;
-        if (serving.isEmpty()) {
-            missing = Math.min(Math.max(1, 2 * blocked), waiting.size());
-        } else if (computing == serving.size() && computing < MAX_COMPUTING) {
-            missing = 1;
+        int runnersToStart = 0;
+        if (servingRunners.isEmpty()) {
+            runnersToStart = Math.min(Math.max(1, 2 * blockedCount), queue.size());
+        } else if (computingCount == servingRunners.size() && computingCount < MAX_COMPUTING) {
+            runnersToStart = 1;
         }
         isOutOfThreads = false;
-        while (missing > 0 && startRunner()) {
-            missing--;
+        while (runnersToStart > 0 && startRunner()) {
+            runnersToStart--;
         }
-        scheduleCheck(isCheckDue, CHECK_MILLIS);
+        scheduleCheck(isCheckScheduled, CHECK_MILLIS);
     }
 
     /**
@@ -183,7 +185,7 @@ public final class CallbackThreads implements Executor {
      * between a runner's last poll of the queue and its exit.
      */
     void resume() {
-        if (!waiting.isEmpty() && serving.isEmpty()) {
+        if (!queue.isEmpty() && servingRunners.isEmpty()) {
             boolean unused = startRunner();
         }
     }

@@ -13,23 +13,23 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Runs user code, never on the loop, and logs what it throws. For use by any thread.
  *
  * <p>Without an executor from the user, callbacks run on daemon threads: as many as needed so that
- * blocked callbacks do not delay the others. Starting thousands of them takes seconds, so events of
- * the session and of elections have threads of their own.
+ * blocked callbacks do not delay the others. Starting thousands of threads takes seconds, so events
+ * of the session and of elections have threads of their own.
  */
 public final class Callbacks {
     private static final ClientLog LOG = new ClientLog(Callbacks.class);
 
     private final Loop loop;
-    private final CallbackThreads ownThreads;
+    private final CallbackThreads callbackThreads;
     private final CallbackThreads eventThreads;
     private final @Nullable Executor userExecutor;
 
     /** The callbacks that the loop has yet to dispatch. Owned by the loop. */
-    private List<Guarded> gathered = new ArrayList<>();
+    private List<GuardedCallback> batch = new ArrayList<>();
 
     public Callbacks(Loop loop, String threadName, @Nullable Executor userExecutor) {
         this.loop = loop;
-        ownThreads =
+        callbackThreads =
                 new CallbackThreads(
                         task -> ClientThreads.daemon(threadName, task),
                         LossWatcher.SHARED::runOnSpareThread);
@@ -41,26 +41,26 @@ public final class Callbacks {
     }
 
     public void run(Runnable userCode) {
-        Guarded guarded = new Guarded(userCode, ownThreads);
+        GuardedCallback callback = new GuardedCallback(userCode, callbackThreads);
         if (loop.inLoop()) {
-            handOverLater(guarded);
+            handOverLater(callback);
         } else {
-            handOver(guarded);
+            handOver(callback);
         }
     }
 
     /** Runs a listener of the session or of an election, ahead of other callbacks. */
     public void runEvent(Runnable userCode) {
-        handOver(new Guarded(userCode, eventThreads));
+        handOver(new GuardedCallback(userCode, eventThreads));
     }
 
     /**
      * Defers dispatch until the loop has read all input. Responses arrive in batches, and
      * dispatching their callbacks one by one would wake a thread for each.
      */
-    private void handOverLater(Guarded guarded) {
-        gathered.add(guarded);
-        if (gathered.size() == 1) {
+    private void handOverLater(GuardedCallback callback) {
+        batch.add(callback);
+        if (batch.size() == 1) {
             try {
                 loop.execute(this::handOverGathered);
             } catch (RejectedExecutionException closed) {
@@ -74,64 +74,65 @@ public final class Callbacks {
      * thread.
      */
     public void handOverGathered() {
-        if (gathered.isEmpty()) {
+        if (batch.isEmpty()) {
             return;
         }
         if (userExecutor == null) {
-            ownThreads.executeAll(gathered);
+            callbackThreads.executeAll(batch);
         } else {
-            gathered.forEach(this::handOver);
+            batch.forEach(this::handOver);
         }
-        gathered = new ArrayList<>();
+        batch = new ArrayList<>();
     }
 
     /** Runs callbacks that were stranded for lack of memory or threads. */
     public void resume() {
         eventThreads.resume();
-        ownThreads.resume();
+        callbackThreads.resume();
     }
 
-    private void handOver(Guarded guarded) {
+    private void handOver(GuardedCallback callback) {
         if (userExecutor != null && ClientThreads.isCurrent()) {
             // The executor is application code too, and may block when it is full.
-            guarded.threads.execute(() -> submit(guarded));
+            callback.threads.execute(() -> submit(callback));
         } else {
-            submit(guarded);
+            submit(callback);
         }
     }
 
-    private void submit(Guarded guarded) {
-        Executor executor = userExecutor == null ? guarded.threads : userExecutor;
+    private void submit(GuardedCallback callback) {
+        Executor executor = userExecutor == null ? callback.threads : userExecutor;
         try {
-            executor.execute(guarded);
+            executor.execute(callback);
             if (executor instanceof ExecutorService service && service.isShutdown()) {
                 // Some executors silently drop tasks after their shutdown.
-                guarded.threads.execute(guarded);
+                callback.threads.execute(callback);
             }
-        } catch (RuntimeException | Error refused) {
+        } catch (RuntimeException | Error rejection) {
             // The user's executor is full, shut down, or has no thread: futures must still
             // complete.
             LOG.debug(
                     "the callback executor refused a task, which now runs on a thread of the client",
-                    refused);
-            guarded.threads.execute(guarded);
+                    rejection);
+            callback.threads.execute(callback);
         }
     }
 
     /**
      * A callback that runs at most once, and never on the loop, on which all holds depend. Both
-     * need a guard: an executor may throw, for example for lack of a thread, and still run the
-     * task, and some executors run tasks on the calling thread when they are saturated.
+     * properties must be enforced here: an executor may throw, for example for lack of a thread,
+     * and still run the task, and some executors run tasks on the calling thread when they are
+     * saturated.
      */
-    private final class Guarded implements Runnable {
+    private final class GuardedCallback implements Runnable {
         private final Runnable userCode;
 
-        /** Where it runs if not on the user's executor. */
+        /** The threads that run the callback if the user's executor does not. */
         private final CallbackThreads threads;
 
         private final AtomicBoolean started = new AtomicBoolean();
 
-        Guarded(Runnable userCode, CallbackThreads threads) {
+        GuardedCallback(Runnable userCode, CallbackThreads threads) {
             this.threads = threads;
             this.userCode = userCode;
         }
@@ -157,7 +158,7 @@ public final class Callbacks {
 
     /** Lets the client's own threads end as soon as they are idle. */
     public void shutDown() {
-        ownThreads.shutDown();
+        callbackThreads.shutDown();
         eventThreads.shutDown();
     }
 }

@@ -38,11 +38,11 @@ public final class ClientThreads {
         "ThreadPriorityCheck" // otherwise the thread has the priority of its creator
     })
     public static Thread isolated(PrivilegedAction<Thread> creator) {
-        Thread created = AccessController.doPrivileged(creator);
-        created.setDaemon(true);
-        created.setPriority(Thread.NORM_PRIORITY);
-        created.setContextClassLoader(ClientThreads.class.getClassLoader());
-        return created;
+        Thread thread = AccessController.doPrivileged(creator);
+        thread.setDaemon(true);
+        thread.setPriority(Thread.NORM_PRIORITY);
+        thread.setContextClassLoader(ClientThreads.class.getClassLoader());
+        return thread;
     }
 
     public static ThreadGroup rootGroup() {

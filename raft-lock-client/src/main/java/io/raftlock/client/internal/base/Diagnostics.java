@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Diagnostics {
     private static final long IDLE_MILLIS = 500;
 
-    private final AtomicLong dropped = new AtomicLong();
-    private final ThreadPoolExecutor thread;
+    private final AtomicLong droppedCount = new AtomicLong();
+    private final ThreadPoolExecutor executor;
 
     public Diagnostics(String threadName, int capacity) {
-        thread =
+        executor =
                 new ThreadPoolExecutor(
                         1,
                         1,
@@ -25,8 +25,8 @@ public final class Diagnostics {
                         TimeUnit.MILLISECONDS,
                         new LinkedBlockingQueue<>(capacity),
                         task -> ClientThreads.daemon(threadName, task),
-                        (task, full) -> dropped.incrementAndGet());
-        thread.allowCoreThreadTimeOut(true);
+                        (task, full) -> droppedCount.incrementAndGet());
+        executor.allowCoreThreadTimeOut(true);
     }
 
     /**
@@ -42,20 +42,20 @@ public final class Diagnostics {
 
     private void enqueue(Runnable call) {
         try {
-            thread.execute(call);
+            executor.execute(call);
         } catch (OutOfMemoryError noThread) {
-            dropped.incrementAndGet();
+            droppedCount.incrementAndGet();
         }
     }
 
     /** Returns the number of dropped calls, and resets it. */
     long takeDropped() {
-        return dropped.getAndSet(0);
+        return droppedCount.getAndSet(0);
     }
 
     /** Waits for the queued calls, until the time is up or the thread is interrupted. */
     void flush(long nanos) {
-        if (thread.getPoolSize() == 0) {
+        if (executor.getPoolSize() == 0) {
             return;
         }
         CountDownLatch done = new CountDownLatch(1);

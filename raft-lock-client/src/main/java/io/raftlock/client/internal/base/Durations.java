@@ -29,14 +29,14 @@ public final class Durations {
     /**
      * Checks that the duration is positive, and returns it.
      *
-     * @param what the duration's name in the exception message
+     * @param name the duration's name in the exception message
      * @throws IllegalArgumentException if it is zero or negative
      */
-    public static Duration requirePositive(Duration duration, String what) {
-        Objects.requireNonNull(duration, what);
+    public static Duration requirePositive(Duration duration, String name) {
+        Objects.requireNonNull(duration, name);
         if (duration.isZero() || duration.isNegative()) {
             throw new IllegalArgumentException(
-                    "%s must be positive, but was %s".formatted(what, seconds(duration)));
+                    "%s must be positive, but was %s".formatted(name, seconds(duration)));
         }
         return duration;
     }
@@ -44,19 +44,22 @@ public final class Durations {
     /**
      * Converts a hold time to milliseconds, rounding up.
      *
-     * @param what names the time in the exception
+     * @param name names the time in the exception
      * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
      */
-    public static long holdMillis(String what, Duration longest) {
-        if (longest.isZero() || longest.isNegative() || longest.compareTo(LONGEST_HOLD) > 0) {
+    public static long holdMillis(String name, Duration duration) {
+        if (duration.isZero() || duration.isNegative() || duration.compareTo(LONGEST_HOLD) > 0) {
             throw new IllegalArgumentException(
                     "%s must be positive and at most ten years, but was %s; without it, a hold lasts as long as the session"
-                            .formatted(what, seconds(longest)));
+                            .formatted(name, seconds(duration)));
         }
-        return longest.plusNanos(999_999).toMillis();
+        return duration.plusNanos(999_999).toMillis();
     }
 
-    /** Checks the lifetime of a latch or of a resize, and rounds it up. */
+    /**
+     * Checks the lifetime of a latch or of a semaphore's resize, and converts it to milliseconds,
+     * rounding up.
+     */
     public static long lifetimeMillis(Duration lifetime) {
         Objects.requireNonNull(lifetime, "lifetime");
         if (lifetime.isZero() || lifetime.isNegative() || lifetime.compareTo(LONGEST_HOLD) > 0) {

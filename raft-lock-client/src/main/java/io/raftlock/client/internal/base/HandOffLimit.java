@@ -7,7 +7,8 @@ import java.util.Objects;
  * How often, and for how long, a client passes a cached lock among its own callers while another
  * client waits for it.
  *
- * @param maxTurns 0 if callers do not queue in the client at all
+ * @param maxTurns the maximum number of hand-offs, or 0 if callers do not queue in the client at
+ *     all
  */
 public record HandOffLimit(int maxTurns, Duration maxTime) {
     public static final HandOffLimit NONE = new HandOffLimit(0, Duration.ZERO);

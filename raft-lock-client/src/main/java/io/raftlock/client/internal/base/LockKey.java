@@ -23,17 +23,18 @@ public record LockKey(LockName name, LockMode mode, List<LockName> others) {
     /**
      * Returns the key of a lock set, which does not depend on the order of the names.
      *
-     * @throws IllegalArgumentException if there is none, or there are too many
+     * @throws IllegalArgumentException if there are no names, or too many
      */
     public static LockKey ofSet(List<LockName> names) {
-        List<LockName> all =
+        List<LockName> sortedNames =
                 names.stream().distinct().sorted(Comparator.comparing(LockName::value)).toList();
-        if (all.isEmpty() || all.size() > ProtocolLimits.MAX_LOCKS_IN_SET) {
+        if (sortedNames.isEmpty() || sortedNames.size() > ProtocolLimits.MAX_LOCKS_IN_SET) {
             throw new IllegalArgumentException(
                     "a lock set must have from 1 to %d locks, not %d"
-                            .formatted(ProtocolLimits.MAX_LOCKS_IN_SET, all.size()));
+                            .formatted(ProtocolLimits.MAX_LOCKS_IN_SET, sortedNames.size()));
         }
-        return new LockKey(all.get(0), LockMode.MUTEX, all.subList(1, all.size()));
+        return new LockKey(
+                sortedNames.get(0), LockMode.MUTEX, sortedNames.subList(1, sortedNames.size()));
     }
 
     /** Whether this is a mutex and not a lock set. */

@@ -52,7 +52,8 @@ public interface Loop {
     }
 
     /**
-     * Refuses a blocking call on the loop, which everything depends on.
+     * Checks that the caller is not on the loop, where a blocking call would stall the whole
+     * client.
      *
      * @throws IllegalStateException if this is the loop thread
      */
@@ -64,7 +65,9 @@ public interface Loop {
         }
     }
 
-    /** Has a watcher thread check the watch periodically until {@link #unwatch}. Any thread. */
+    /**
+     * Registers a periodic check with a {@link LossWatcher}, until {@link #unwatch}. Any thread.
+     */
     default void watch(LossWatcher.Watch watch) {}
 
     default void unwatch(LossWatcher.Watch watch) {}
@@ -73,9 +76,9 @@ public interface Loop {
      * Replaces the loop's thread if it has died. Its tasks and timers are lost. Called from a
      * watch.
      *
-     * @param died runs before any task can reach the new thread
+     * @param onDeath runs before any task can reach the new thread
      */
-    default void replaceDeadThread(Runnable died) {}
+    default void replaceDeadThread(Runnable onDeath) {}
 
     /** A scheduled task. */
     interface Timer {

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A thread that notices losses when an event loop is stuck or dead. It runs while there is anything
- * to watch, never logs, and allocates nothing itself, so that it also works on a full heap. For use
- * by any thread.
+ * A thread that notices lost holds when an event loop is stuck or dead. It runs while there is
+ * anything to watch, never logs, and allocates nothing itself, so that it also works on a full
+ * heap. For use by any thread.
  */
 public final class LossWatcher {
     /** The watcher of all clients in this process. */
@@ -50,7 +50,7 @@ public final class LossWatcher {
     private volatile @Nullable Thread thread;
 
     /** Runs callbacks when the process cannot start another thread. */
-    private volatile @Nullable ThreadPoolExecutor spare;
+    private volatile @Nullable ThreadPoolExecutor spareExecutor;
 
     private LossWatcher(String threadName) {
         this.threadName = threadName;
@@ -64,9 +64,9 @@ public final class LossWatcher {
         if (watches.length == 0) {
             start();
         }
-        Watch[] more = Arrays.copyOf(watches, watches.length + 1);
-        more[watches.length] = watch;
-        watches = more;
+        Watch[] newWatches = Arrays.copyOf(watches, watches.length + 1);
+        newWatches[watches.length] = watch;
+        watches = newWatches;
         LockSupport.unpark(thread);
     }
 
@@ -80,7 +80,7 @@ public final class LossWatcher {
     }
 
     private void startSpare() {
-        ThreadPoolExecutor one =
+        ThreadPoolExecutor executor =
                 new ThreadPoolExecutor(
                         1,
                         1,
@@ -88,20 +88,20 @@ public final class LossWatcher {
                         TimeUnit.SECONDS,
                         new SynchronousQueue<>(),
                         task -> ClientThreads.daemon("raft-lock-spare", task));
-        one.prestartCoreThread();
-        spare = one;
+        executor.prestartCoreThread();
+        spareExecutor = executor;
     }
 
     public synchronized void remove(Watch watch) {
         watches = Arrays.stream(watches).filter(each -> each != watch).toArray(Watch[]::new);
         if (watches.length == 0) {
-            if (spare != null) {
-                spare.shutdown();
-                spare = null;
+            if (spareExecutor != null) {
+                spareExecutor.shutdown();
+                spareExecutor = null;
             }
-            Thread ending = thread;
+            Thread oldThread = thread;
             thread = null;
-            LockSupport.unpark(ending);
+            LockSupport.unpark(oldThread);
         }
     }
 
@@ -109,7 +109,7 @@ public final class LossWatcher {
      * Runs the task on the prestarted spare thread. Returns false if that thread is unavailable.
      */
     boolean runOnSpareThread(Runnable task) {
-        Executor executor = spare;
+        Executor executor = spareExecutor;
         if (executor == null) {
             return false;
         }

@@ -26,7 +26,7 @@ public final class OptionValues implements Cloneable {
     /** Receives the position in the queue. */
     public @Nullable IntConsumer onProgress;
 
-    /** Number of a named owner, or 0. */
+    /** The owner number for an explicit owner name, or 0 if no name is set. */
     public long owner;
 
     /** The cache time, or null for the client's default. */
@@ -44,7 +44,10 @@ public final class OptionValues implements Cloneable {
     /** Whether the release is asynchronous, or null for the client's default. */
     public @Nullable Boolean asyncRelease;
 
+    /** Whether taking up a detached hold discards that hold's minimum hold time. */
     public boolean replacesMinHold;
+
+    /** Whether a timed acquire throws if its time runs out and the lock is not known to be held. */
     public boolean failsIfUnavailable;
 
     /** Returns a changed copy. */

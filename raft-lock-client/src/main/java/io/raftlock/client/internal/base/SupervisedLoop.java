@@ -11,8 +11,8 @@ import java.util.function.Consumer;
  * updated. For use by any thread, like any {@link Loop}.
  *
  * <p>A failure ends the current {@link Generation} without allocating anything. The restart needs
- * memory, so it is tried again until it succeeds. No other task runs before that, and each attempt
- * fails the open calls, so that none waits for a client that cannot restart.
+ * memory, so it is tried again until it succeeds. No other task runs before the restart, and each
+ * attempt fails the open calls, so that none waits for a client that cannot restart.
  */
 public final class SupervisedLoop implements Loop {
     private static final ClientLog LOG = new ClientLog(SupervisedLoop.class);
@@ -24,17 +24,17 @@ public final class SupervisedLoop implements Loop {
     private static final int HEADROOM_BYTES = 256 * 1024;
 
     private final Loop loop;
-    private final Throwable threadDied = new ThreadDied();
+    private final Throwable threadDeath = new ThreadDied();
     private final Runnable onThreadDeath = this::threadHasDied;
     private final Runnable restartTask = this::restartIfFailed;
-    private final LossWatcher.Watch ownWatch = this::check;
-    private final AwaitedCalls awaited = new AwaitedCalls();
+    private final LossWatcher.Watch healthCheck = this::check;
+    private final AwaitedCalls awaitedCalls = new AwaitedCalls();
     private volatile Generation current = new Generation();
     private volatile Runnable restart = () -> {};
     private volatile boolean isShutDown;
 
-    /** Whether the last restart failed. Owned by the loop. */
-    private boolean isStuck;
+    /** Owned by the loop. */
+    private boolean lastRestartFailed;
 
     /** The client's life between two failures. Its timers, connections and leases end with it. */
     public final class Generation {
@@ -101,7 +101,7 @@ public final class SupervisedLoop implements Loop {
      */
     public void start(Runnable restartClient) {
         restart = restartClient;
-        loop.watch(ownWatch);
+        loop.watch(healthCheck);
     }
 
     public Generation generation() {
@@ -111,11 +111,11 @@ public final class SupervisedLoop implements Loop {
     /**
      * Runs the first step of a call on the loop, unless the call is settled by then.
      *
-     * @param fail settles the promise if the client restarts first
+     * @param onFailure settles the promise if the client restarts first
      * @throws RejectedExecutionException after {@link #shutDown}
      */
-    public void submit(CallPromise<?> promise, Consumer<Throwable> fail, Runnable step) {
-        AwaitedCalls.Entry call = awaited.add(promise, fail);
+    public void submit(CallPromise<?> promise, Consumer<Throwable> onFailure, Runnable step) {
+        AwaitedCalls.Entry call = awaitedCalls.add(promise, onFailure);
         try {
             loop.execute(
                     () -> {
@@ -147,7 +147,7 @@ public final class SupervisedLoop implements Loop {
     }
 
     private void threadHasDied() {
-        current.end(threadDied);
+        current.end(threadDeath);
     }
 
     private long check() {
@@ -166,12 +166,12 @@ public final class SupervisedLoop implements Loop {
         try {
             byte[] unused = new byte[HEADROOM_BYTES];
             // Calls from now on, such as those of woken callers, belong to the next generation.
-            List<AwaitedCalls.Entry> calls = awaited.all();
+            List<AwaitedCalls.Entry> calls = awaitedCalls.all();
             current = new Generation();
             Throwable restartFailure = tryRestart(cause);
             calls.forEach(call -> call.fail(cause));
             report(cause, restartFailure);
-        } catch (Throwable again) {
+        } catch (Throwable secondFailure) {
             current.end(cause);
         }
     }
@@ -195,20 +195,20 @@ public final class SupervisedLoop implements Loop {
             LOG.warn(
                     "the client failed internally and has restarted; its locks are lost, and become free when its session expires",
                     cause);
-        } else if (!isStuck) {
+        } else if (!lastRestartFailed) {
             LOG.warn(
                     "the client failed internally ({}) and cannot restart; its locks are lost and its calls fail. If this persists, restart the application",
                     cause.toString(),
                     restartFailure);
         }
-        isStuck = restartFailure != null;
+        lastRestartFailed = restartFailure != null;
     }
 
     @Override
     public void shutDown() {
         isShutDown = true;
         loop.execute(restartTask);
-        loop.unwatch(ownWatch);
+        loop.unwatch(healthCheck);
         loop.shutDown();
     }
 

@@ -41,13 +41,13 @@ public abstract class ApiAccess {
 
     public abstract OptionValues valuesOf(AcquireOptions options);
 
-    /** Returns null if the options leave the policy to the client. */
+    /** Returns the options' policy for outages, or null if the client's default applies. */
     public abstract @Nullable UnavailablePolicy policyOf(AcquireOptions options);
 
     /**
      * Runs a task as {@link DistributedLock#runAsync} does.
      *
-     * @param longest null to wait without a limit
+     * @param longest the maximum time to wait, or null for no limit
      * @param context from {@link ClientTracing#captureContext}
      */
     public abstract <T extends @Nullable Object> CompletableFuture<T> runAsync(

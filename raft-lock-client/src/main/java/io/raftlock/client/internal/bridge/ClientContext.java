@@ -26,10 +26,10 @@ public record ClientContext(
         return unavailable(settings.requestTimeout());
     }
 
-    public RuntimeException unavailable(Duration tried) {
+    public RuntimeException unavailable(Duration elapsedTime) {
         Throwable failure = loop.generation().failure();
         return failure != null
                 ? Errors.internalError(failure)
-                : Errors.unavailable(tried, endpoints.failures());
+                : Errors.unavailable(elapsedTime, endpoints.failures());
     }
 }

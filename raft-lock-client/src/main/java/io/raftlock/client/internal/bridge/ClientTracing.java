@@ -11,7 +11,10 @@ import java.util.concurrent.Executor;
 public interface ClientTracing {
     ClientTracing NONE = new ClientTracing() {};
 
-    /** One wait for a lock. Any thread but the loop may end it, and the first end counts. */
+    /**
+     * One wait for a lock. Any thread but the loop may end it, and only the first call to end it
+     * has an effect.
+     */
     interface Span {
         Span NONE = new Span() {};
 

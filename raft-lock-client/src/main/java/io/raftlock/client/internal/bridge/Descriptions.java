@@ -63,8 +63,8 @@ public final class Descriptions {
     }
 
     /**
-     * Returns the duration between two times, or empty if the reported one is 0, which means
-     * absent.
+     * Returns the duration between two times, or empty if {@code reportedMillis} is 0, which the
+     * cluster sends for an absent time.
      */
     private static Optional<Duration> between(long fromMillis, long toMillis, long reportedMillis) {
         return reportedMillis == 0
@@ -72,6 +72,7 @@ public final class Descriptions {
                 : Optional.of(Duration.ofMillis(Math.max(0, toMillis - fromMillis)));
     }
 
+    /** Returns the token's status, judged by the lock's oldest holder. */
     public static TokenStatus status(FencingToken token, Optional<LockInfo> held) {
         if (held.isEmpty() || token.compareTo(held.get().token()) < 0) {
             return TokenStatus.STALE;
@@ -81,6 +82,7 @@ public final class Descriptions {
                 : TokenStatus.UNKNOWN;
     }
 
+    /** Returns the token's status, judged by all listed holders of the lock. */
     public static TokenStatus statusAmong(FencingToken token, LockDetails lock) {
         List<FencingToken> held =
                 lock.holders().stream().flatMap(holder -> holder.token().stream()).toList();

@@ -71,7 +71,7 @@ public final class Errors {
                             .formatted(mode.permits(), lock.name(), refused.message()));
         }
         if (code == ErrorCode.UNSUPPORTED_VERSION && mode.permits() > mode.limit()) {
-            // An old cluster cannot validate the request, so the declared number decides.
+            // An old cluster cannot validate the request, so the declared permits are the limit.
             return impossiblePermits(lock.name(), mode.limit(), mode.permits());
         }
         return code == ErrorCode.CANCELLED && mode.kind() == LockMode.Kind.LATCH
@@ -80,10 +80,10 @@ public final class Errors {
     }
 
     public static IllegalArgumentException impossiblePermits(
-            LockName name, int declared, int wanted) {
+            LockName name, int declaredPermits, int requestedPermits) {
         return new IllegalArgumentException(
                 "the semaphore \"%s\" has %d permits, so %d cannot be acquired"
-                        .formatted(name, declared, wanted));
+                        .formatted(name, declaredPermits, requestedPermits));
     }
 
     public static LockRefusedException latchEnded(LockName name) {
@@ -116,16 +116,17 @@ public final class Errors {
      * Returns the exception for a thread that already holds a requested lock, alone or in another
      * set.
      */
-    public static LockRefusedException overlap(LockName name, LockKey held, LockKey wanted) {
+    public static LockRefusedException overlap(
+            LockName name, LockKey heldLock, LockKey requestedLock) {
         return ApiAccess.get()
                 .refused(
                         RefusalCode.ALREADY_HELD,
                         "this thread already holds the lock \"%s\"%s; unlock that before locking %s"
                                 .formatted(
                                         name,
-                                        held.isSet() ? " in the set \"" + held + "\"" : "",
-                                        wanted.isSet()
-                                                ? "the set \"" + wanted + "\""
+                                        heldLock.isSet() ? " in the set \"" + heldLock + "\"" : "",
+                                        requestedLock.isSet()
+                                                ? "the set \"" + requestedLock + "\""
                                                 : "it alone"));
     }
 
@@ -150,23 +151,23 @@ public final class Errors {
 
     /** Returns the exception for a call that was sent before the client failed. */
     public static OutcomeUnknownException failedAfterSending(Throwable cause) {
-        OutcomeUnknownException thrown =
+        OutcomeUnknownException exception =
                 ApiAccess.get()
                         .outcomeUnknown(
                                 "an internal error of the client ended this call, which may have taken effect: %s; any lock that it acquired is freed when the session expires"
                                         .formatted(cause));
-        thrown.initCause(cause);
-        return thrown;
+        exception.initCause(cause);
+        return exception;
     }
 
     public static OutcomeUnknownException releaseFailed(LockName name, Throwable cause) {
-        OutcomeUnknownException thrown =
+        OutcomeUnknownException exception =
                 ApiAccess.get()
                         .outcomeUnknown(
                                 "an internal error of the client ended the release of the lock \"%s\": %s; the lock will be freed at the latest when the session ends"
                                         .formatted(name, cause));
-        thrown.initCause(cause);
-        return thrown;
+        exception.initCause(cause);
+        return exception;
     }
 
     public static LockRefusedException sessionRefused(Response.Refused refused) {
@@ -191,16 +192,16 @@ public final class Errors {
                                 .formatted(name));
     }
 
-    public static ClusterUnavailableException unavailable(Duration tried, String nodes) {
-        return ApiAccess.get().unavailable(SearchLog.noAnswer(tried, nodes));
+    public static ClusterUnavailableException unavailable(Duration elapsedTime, String nodes) {
+        return ApiAccess.get().unavailable(SearchLog.noAnswer(elapsedTime, nodes));
     }
 
-    public static LockRefusedException tooManyCalls(int most) {
+    public static LockRefusedException tooManyCalls(int limit) {
         return ApiAccess.get()
                 .refused(
                         RefusalCode.BUSY,
                         "%d calls of this client are waiting for locks, which is the limit; call again later"
-                                .formatted(most));
+                                .formatted(limit));
     }
 
     private static RefusalCode codeOf(ErrorCode code) {
@@ -230,12 +231,15 @@ public final class Errors {
         };
     }
 
-    /** Reports an interrupt where no checked exception may be thrown, and sets the flag again. */
+    /**
+     * Reports an interrupt where no checked exception may be thrown, and restores the interrupt
+     * flag.
+     */
     public static CancellationException interrupted(InterruptedException cause) {
         Thread.currentThread().interrupt();
-        CancellationException thrown =
+        CancellationException exception =
                 new CancellationException("interrupted while waiting for a lock; nothing is held");
-        thrown.initCause(cause);
-        return thrown;
+        exception.initCause(cause);
+        return exception;
     }
 }

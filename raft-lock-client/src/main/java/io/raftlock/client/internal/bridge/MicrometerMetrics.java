@@ -71,9 +71,9 @@ public final class MicrometerMetrics implements ClientMetrics {
             for (int number = 2; isUsed(registry, client); number++) {
                 client = clientName + "-" + number;
             }
-            MicrometerMetrics created = new MicrometerMetrics(registry, lockTag, client);
-            created.addGauges();
-            return created;
+            MicrometerMetrics metrics = new MicrometerMetrics(registry, lockTag, client);
+            metrics.addGauges();
+            return metrics;
         }
     }
 
@@ -104,13 +104,13 @@ public final class MicrometerMetrics implements ClientMetrics {
         private final Counter cacheHits;
 
         LockMeters(String lock) {
-            Tags all = tags.and("lock", lock);
+            Tags lockTags = tags.and("lock", lock);
             for (Outcome outcome : Outcome.values()) {
                 acquires.put(
                         outcome,
                         add(
                                 Timer.builder(PREFIX + "acquires")
-                                        .tags(all.and("outcome", lowerCase(outcome)))
+                                        .tags(lockTags.and("outcome", lowerCase(outcome)))
                                         .description("Time from the call to its result")
                                         .register(registry)));
             }
@@ -120,7 +120,7 @@ public final class MicrometerMetrics implements ClientMetrics {
                             reason,
                             add(
                                     Counter.builder(PREFIX + "losses")
-                                            .tags(all.and("reason", lowerCase(reason)))
+                                            .tags(lockTags.and("reason", lowerCase(reason)))
                                             .description("Locks that were lost while held")
                                             .register(registry)));
                 }
@@ -128,13 +128,13 @@ public final class MicrometerMetrics implements ClientMetrics {
             cacheHits =
                     add(
                             Counter.builder(PREFIX + "cache.hits")
-                                    .tags(all)
+                                    .tags(lockTags)
                                     .description("Acquires served from the client's cache")
                                     .register(registry));
             holds =
                     add(
                             Timer.builder(PREFIX + "holds")
-                                    .tags(all)
+                                    .tags(lockTags)
                                     .description("Time from the grant to the end of the hold")
                                     .register(registry));
         }
@@ -157,7 +157,7 @@ public final class MicrometerMetrics implements ClientMetrics {
     @Override
     public void acquired(LockRequest lock, Outcome outcome, long nanos) {
         waiting.decrementAndGet();
-        update(lock, found -> record(found.acquires.get(outcome), nanos));
+        update(lock, lockMeters -> record(lockMeters.acquires.get(outcome), nanos));
     }
 
     @Override
@@ -172,12 +172,12 @@ public final class MicrometerMetrics implements ClientMetrics {
 
     @Override
     public void cacheHit(LockRequest lock) {
-        update(lock, found -> found.cacheHits.increment());
+        update(lock, lockMeters -> lockMeters.cacheHits.increment());
     }
 
     @Override
     public void heldFor(LockRequest lock, long nanos) {
-        update(lock, found -> record(found.holds, nanos));
+        update(lock, lockMeters -> record(lockMeters.holds, nanos));
     }
 
     private static void record(@Nullable Timer timer, long nanos) {
@@ -190,8 +190,8 @@ public final class MicrometerMetrics implements ClientMetrics {
     public void lost(LockRequest lock, LossReason reason) {
         update(
                 lock,
-                found ->
-                        Optional.ofNullable(found.losses.get(reason))
+                lockMeters ->
+                        Optional.ofNullable(lockMeters.losses.get(reason))
                                 .ifPresent(Counter::increment));
     }
 
@@ -208,8 +208,8 @@ public final class MicrometerMetrics implements ClientMetrics {
     private void updateNow(LockRequest lock, Consumer<LockMeters> change) {
         try {
             String tag = lockTag.apply(LockKey.labelOf(lock.name(), lock.terms().others()));
-            LockMeters found = locks.get(tag);
-            Optional.ofNullable(found == null ? addMeters(tag) : found).ifPresent(change);
+            LockMeters lockMeters = locks.get(tag);
+            Optional.ofNullable(lockMeters == null ? addMeters(tag) : lockMeters).ifPresent(change);
         } catch (RuntimeException | Error thrown) {
             if (hasWarned.compareAndSet(false, true)) {
                 LOG.warn("the lock \"{}\" has no meters", lock.name(), thrown);

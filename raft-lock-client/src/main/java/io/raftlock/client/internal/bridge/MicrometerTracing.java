@@ -48,7 +48,8 @@ public final class MicrometerTracing implements ClientTracing {
         if (observation == null) {
             return Span.NONE;
         }
-        // Stopped even if this fails, for the handlers that were called before the faulty one.
+        // The observation is stopped later even if starting it fails, because the handlers before
+        // the faulty one have seen it start.
         runSafely(observation::start);
         return new Wait(observation);
     }
@@ -87,7 +88,10 @@ public final class MicrometerTracing implements ClientTracing {
                         });
     }
 
-    /** Returns null if the code throws: locks must work whatever a handler does. */
+    /**
+     * Runs application code, and returns null if it throws: locks must work whatever a handler
+     * does.
+     */
     private <T> @Nullable T getSafely(Supplier<@Nullable T> applicationCode) {
         try {
             return applicationCode.get();

@@ -15,21 +15,21 @@ public record Address(String host, int port) {
      * @throws IllegalArgumentException if one of them is not an address
      */
     public static List<Address> parseAll(String... texts) {
-        List<Address> found = new ArrayList<>();
+        List<Address> addresses = new ArrayList<>();
         for (String text : texts) {
-            for (String each : text.split(",", -1)) {
-                found.add(parse(each.strip()).orElseThrow(() -> invalid(each.strip(), texts)));
+            for (String part : text.split(",", -1)) {
+                addresses.add(parse(part.strip()).orElseThrow(() -> invalid(part.strip(), texts)));
             }
         }
-        return List.copyOf(found);
+        return List.copyOf(addresses);
     }
 
-    private static IllegalArgumentException invalid(String text, String... all) {
-        String what =
+    private static IllegalArgumentException invalid(String text, String... texts) {
+        String detail =
                 text.isEmpty()
-                        ? "one of \"%s\" is empty".formatted(String.join(",", all))
+                        ? "one of \"%s\" is empty".formatted(String.join(",", texts))
                         : "this one is \"%s\"".formatted(text);
-        return new IllegalArgumentException("an endpoint must be host:port, but " + what);
+        return new IllegalArgumentException("an endpoint must be host:port, but " + detail);
     }
 
     /**

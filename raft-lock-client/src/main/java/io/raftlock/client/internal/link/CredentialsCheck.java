@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 
 /**
- * Warns when the cluster ignores the client's credentials: once, unless it has accepted them again
- * in between. Owned by the loop.
+ * Warns when the cluster ignores the client's credentials. The warning is repeated only if the
+ * cluster has accepted them in the meantime. Owned by the loop.
  */
 final class CredentialsCheck {
     private static final ClientLog LOG = new ClientLog(CredentialsCheck.class);

@@ -26,7 +26,10 @@ import java.util.function.Consumer;
  * <p>Netty's own resolver would add a dependency to every application.
  */
 final class EndpointResolver {
-    /** More than the nodes that a client knows at a time. */
+    /**
+     * The limit on remembered host names, which exceeds the number of nodes that a client knows at
+     * a time.
+     */
     private static final int MAX_NAMES = 64;
 
     /**
@@ -35,7 +38,7 @@ final class EndpointResolver {
      */
     private static final int SPELLINGS = 64;
 
-    /** If the name service takes longer, its previous answer is used. */
+    /** How long to wait for the name service before using its previous answer. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** How long a result may be reused. The address may later be reassigned to another host. */
@@ -98,10 +101,10 @@ final class EndpointResolver {
     static String spell(String name, int number) {
         StringBuilder spelling = new StringBuilder(name);
         int bits = number;
-        for (int at = 0; at < name.length() && bits != 0; at++) {
-            char letter = name.charAt(at);
+        for (int index = 0; index < name.length() && bits != 0; index++) {
+            char letter = name.charAt(index);
             if ((letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z')) {
-                spelling.setCharAt(at, (bits & 1) == 0 ? letter : (char) (letter ^ 0x20));
+                spelling.setCharAt(index, (bits & 1) == 0 ? letter : (char) (letter ^ 0x20));
                 bits >>= 1;
             }
         }
@@ -110,11 +113,11 @@ final class EndpointResolver {
 
     private List<InetAddress> lookUp(String name, String spelling) {
         try {
-            List<InetAddress> found = new ArrayList<>();
+            List<InetAddress> addresses = new ArrayList<>();
             for (InetAddress address : service.addressesOf(spelling)) {
-                found.add(InetAddress.getByAddress(name, address.getAddress()));
+                addresses.add(InetAddress.getByAddress(name, address.getAddress()));
             }
-            return found;
+            return addresses;
         } catch (UnknownHostException unknown) {
             // Some name services do distinguish case, for example a hosts file.
             return spelling.equals(name) ? List.of() : lookUp(name, name);
@@ -128,9 +131,9 @@ final class EndpointResolver {
          * The callers that wait for the look-up in progress. Each name has at most one look-up at a
          * time.
          */
-        private final List<Consumer<List<InetAddress>>> waiting = new ArrayList<>();
+        private final List<Consumer<List<InetAddress>>> waiters = new ArrayList<>();
 
-        private List<InetAddress> cached = List.of();
+        private List<InetAddress> cachedAddresses = List.of();
         private long cachedNanos;
         private int lookups;
         private boolean isLookingUp;
@@ -140,11 +143,11 @@ final class EndpointResolver {
         }
 
         void resolve(Consumer<List<InetAddress>> callback) {
-            waiting.add(callback);
+            waiters.add(callback);
             if (!isLookingUp) {
                 startLookUp();
             }
-            if (!cached.isEmpty()) {
+            if (!cachedAddresses.isEmpty()) {
                 Loop.Timer unused = loop.schedule(() -> useCached(callback), SLOW_NANOS);
             }
         }
@@ -155,12 +158,12 @@ final class EndpointResolver {
             try {
                 threads.execute(
                         () -> {
-                            List<InetAddress> found = lookUp(name, spelling);
-                            onLoop(() -> answered(found));
+                            List<InetAddress> addresses = lookUp(name, spelling);
+                            onLoop(() -> onResolved(addresses));
                         });
                 isLookingUp = true;
             } catch (RejectedExecutionException closed) {
-                waiting.clear();
+                waiters.clear();
             }
         }
 
@@ -173,18 +176,18 @@ final class EndpointResolver {
             }
         }
 
-        private void answered(List<InetAddress> found) {
+        private void onResolved(List<InetAddress> addresses) {
             isLookingUp = false;
-            cached = found;
+            cachedAddresses = addresses;
             cachedNanos = loop.nanoTime();
-            List<Consumer<List<InetAddress>>> callbacks = List.copyOf(waiting);
-            waiting.clear();
-            callbacks.forEach(callback -> callback.accept(leastRecentlyTriedFirst(found)));
+            List<Consumer<List<InetAddress>>> callbacks = List.copyOf(waiters);
+            waiters.clear();
+            callbacks.forEach(callback -> callback.accept(leastRecentlyTriedFirst(addresses)));
         }
 
         private void useCached(Consumer<List<InetAddress>> callback) {
-            if (loop.nanoTime() - cachedNanos < REUSE_NANOS && waiting.remove(callback)) {
-                callback.accept(leastRecentlyTriedFirst(cached));
+            if (loop.nanoTime() - cachedNanos < REUSE_NANOS && waiters.remove(callback)) {
+                callback.accept(leastRecentlyTriedFirst(cachedAddresses));
             }
         }
     }

@@ -31,10 +31,13 @@ public final class Endpoints {
      */
     private static final int ROUNDS_IF_UNLIKELY = 7;
 
-    /** After this many connections to the same node, and none to another, a front is pinned. */
+    /**
+     * After this many connections to the same node, and none to another, a front is considered
+     * <i>pinned</i>: it always leads to that node.
+     */
     private static final int PINNED_AFTER = 8;
 
-    private final int configured;
+    private final int configuredCount;
 
     /** The configured nodes, followed by the learned ones, newest last. Immutable. */
     private volatile List<Node> nodes;
@@ -50,7 +53,10 @@ public final class Endpoints {
     private static final class Node {
         private final Address address;
         private volatile @Nullable Failure failure;
+
+        /** Whether the member list suggests that the node is gone or unreachable. */
         private boolean isUnlikely;
+
         private int roundsToSkip;
         private boolean isMember;
 
@@ -71,8 +77,8 @@ public final class Endpoints {
 
         @Override
         public String toString() {
-            Failure last = failure;
-            String reason = last == null ? missReason : last.reason;
+            Failure lastFailure = failure;
+            String reason = lastFailure == null ? missReason : lastFailure.reason;
             return reason == null ? address.toString() : address + " (" + reason + ")";
         }
 
@@ -81,9 +87,9 @@ public final class Endpoints {
         }
     }
 
-    public Endpoints(List<Address> configured, RandomGenerator random) {
-        this.nodes = configured.stream().distinct().map(Node::new).toList();
-        this.configured = nodes.size();
+    public Endpoints(List<Address> addresses, RandomGenerator random) {
+        this.nodes = addresses.stream().distinct().map(Node::new).toList();
+        this.configuredCount = nodes.size();
         // Clients with the same configuration should not all start with the same node.
         this.position = random.nextInt(nodes.size());
     }
@@ -93,10 +99,10 @@ public final class Endpoints {
      * often.
      */
     Address next() {
-        List<Node> all = nodes;
+        List<Node> snapshot = nodes;
         while (true) {
-            position = (position + 1) % all.size();
-            Node node = all.get(position);
+            position = (position + 1) % snapshot.size();
+            Node node = snapshot.get(position);
             if (node.roundsToSkip == 0) {
                 return node.address;
             }
@@ -114,12 +120,15 @@ public final class Endpoints {
         return fronts.get(frontPosition).address;
     }
 
-    /** Returns an address that may lead to another node than this one, or null if none does. */
+    /**
+     * Returns an address that may lead to another node than the given address does, or null if none
+     * does.
+     */
     @Nullable Address alternativeTo(Address address) {
         Node node = find(address);
         boolean mayBeShared =
-                node != null && isFront(address) && (configured == 1 || node.isShared);
-        for (int tried = 0; tried <= ROUNDS_IF_UNLIKELY + 1; tried++) {
+                node != null && isFront(address) && (configuredCount == 1 || node.isShared);
+        for (int attempt = 0; attempt <= ROUNDS_IF_UNLIKELY + 1; attempt++) {
             Address next = next();
             if (mayBeShared || !next.equals(address)) {
                 return next;
@@ -134,7 +143,7 @@ public final class Endpoints {
     }
 
     boolean isConfigured(Address address) {
-        return nodes.stream().limit(configured).anyMatch(has(address));
+        return nodes.stream().limit(configuredCount).anyMatch(hasAddress(address));
     }
 
     /**
@@ -178,25 +187,25 @@ public final class Endpoints {
     void identified(Address address, String nodeId) {
         Node node = find(address);
         if (node != null) {
-            String printable = nodeId.replaceAll("\\p{Cc}", "?");
-            node.isShared |= node.handshakes > 0 && !printable.equals(node.nodeId);
-            node.nodeId = printable;
+            String printableId = nodeId.replaceAll("\\p{Cc}", "?");
+            node.isShared |= node.handshakes > 0 && !printableId.equals(node.nodeId);
+            node.nodeId = printableId;
             node.handshakes = Math.min(PINNED_AFTER, node.handshakes + 1);
         }
     }
 
     /** Adds a node that another one has reported as the leader. */
     void learn(Address address) {
-        Node known = find(address);
-        if (known != null) {
-            known.isMember = true;
+        Node knownNode = find(address);
+        if (knownNode != null) {
+            knownNode.isMember = true;
         } else {
-            List<Node> changed = new ArrayList<>(nodes);
-            if (changed.size() == configured + MAX_LEARNED) {
-                changed.remove(configured);
+            List<Node> newNodes = new ArrayList<>(nodes);
+            if (newNodes.size() == configuredCount + MAX_LEARNED) {
+                newNodes.remove(configuredCount);
             }
-            changed.add(new Node(address));
-            setNodes(changed);
+            newNodes.add(new Node(address));
+            setNodes(newNodes);
         }
     }
 
@@ -206,51 +215,51 @@ public final class Endpoints {
      * the reporting node was reached at one of their addresses; otherwise the previously known
      * nodes are.
      *
-     * @param reporter the address at which the client has reached that node
+     * @param reporter the address at which the client has reached the reporting node
      */
     void learnMembers(List<Address> members, Address reporter) {
         if (members.isEmpty()) {
             return;
         }
-        List<Node> changed = new ArrayList<>(nodes.subList(0, configured));
+        List<Node> newNodes = new ArrayList<>(nodes.subList(0, configuredCount));
         members.stream()
                 .distinct()
-                .filter(member -> changed.stream().noneMatch(has(member)))
+                .filter(member -> newNodes.stream().noneMatch(hasAddress(member)))
                 .limit(MAX_LEARNED)
                 .map(member -> Objects.requireNonNullElseGet(find(member), () -> new Node(member)))
                 .toList()
-                .forEach(changed::add);
+                .forEach(newNodes::add);
         boolean areMembersPreferred = members.contains(reporter);
-        for (Node node : changed) {
+        for (Node node : newNodes) {
             node.isMember = members.contains(node.address);
             node.isUnlikely = node.isMember != areMembersPreferred;
             if (node.isUnlikely) {
                 node.roundsToSkip = ROUNDS_IF_UNLIKELY;
             }
         }
-        setNodes(changed);
+        setNodes(newNodes);
     }
 
-    private void setNodes(List<Node> changed) {
-        nodes = List.copyOf(changed);
-        position = position % changed.size();
+    private void setNodes(List<Node> newNodes) {
+        nodes = List.copyOf(newNodes);
+        position = position % newNodes.size();
     }
 
-    private static Predicate<Node> has(Address address) {
+    private static Predicate<Node> hasAddress(Address address) {
         return node -> node.address.equals(address);
     }
 
     private @Nullable Node find(Address address) {
-        return nodes.stream().filter(has(address)).findFirst().orElse(null);
+        return nodes.stream().filter(hasAddress(address)).findFirst().orElse(null);
     }
 
     void failed(Address address, String reason, long nowNanos) {
         Node node = find(address);
         if (node != null) {
-            Failure before = node.failure;
+            Failure previousFailure = node.failure;
             if (node.isUnlikely) {
                 node.roundsToSkip = ROUNDS_IF_UNLIKELY;
-            } else if (before != null && !before.isReachable) {
+            } else if (previousFailure != null && !previousFailure.isReachable) {
                 // One failure alone may be a restart.
                 node.roundsToSkip = ROUNDS_WHILE_FAILING;
             }
@@ -283,13 +292,13 @@ public final class Endpoints {
 
     /** Describes the nodes and the last failure of each, for messages. Any thread. */
     public String failures() {
-        List<Node> all = nodes;
-        String text = join(all.stream().limit(configured));
-        return all.size() == configured
+        List<Node> snapshot = nodes;
+        String text = join(snapshot.stream().limit(configuredCount));
+        return snapshot.size() == configuredCount
                 ? text
                 : text
                         + ", and these addresses from the cluster: "
-                        + join(all.stream().skip(configured));
+                        + join(snapshot.stream().skip(configuredCount));
     }
 
     private static String join(Stream<Node> nodes) {

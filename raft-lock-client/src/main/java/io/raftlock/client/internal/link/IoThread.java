@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One I/O thread. Netty lets it die on an {@link Error}, so it can be replaced. For use by any
- * thread.
+ * One I/O thread, which is replaced if it dies, as Netty's threads do on an {@link Error}. For use
+ * by any thread.
  */
 final class IoThread {
     private static final String NAME = "raft-lock-io";
@@ -55,11 +55,11 @@ final class IoThread {
         thread = null;
         maker.start();
         joinUninterruptibly(maker);
-        Thread made = thread;
-        if (made == null) {
+        Thread newThread = thread;
+        if (newThread == null) {
             throw new OutOfMemoryError("cannot create the client's I/O thread");
         }
-        return made;
+        return newThread;
     }
 
     private static void joinUninterruptibly(Thread other) {
@@ -79,9 +79,10 @@ final class IoThread {
     /**
      * Whether a loop returned by {@link #liveLoop} has died or been replaced. Allocates nothing.
      */
-    boolean hasDied(EventLoop used) {
-        Thread running = thread;
-        return used != loop || (running != null && running.getState() == Thread.State.TERMINATED);
+    boolean hasDied(EventLoop eventLoop) {
+        Thread loopThread = thread;
+        return eventLoop != loop
+                || (loopThread != null && loopThread.getState() == Thread.State.TERMINATED);
     }
 
     /** Returns the loop, first replacing it if it has died. */

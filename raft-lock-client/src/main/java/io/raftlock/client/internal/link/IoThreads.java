@@ -27,9 +27,9 @@ public final class IoThreads {
     private static final int MANY_CLIENTS = 10;
 
     private final int count;
-    private final List<IoThread> running = new ArrayList<>();
-    private int next;
-    private int clients;
+    private final List<IoThread> threads = new ArrayList<>();
+    private int nextIndex;
+    private int clientCount;
     private boolean hasWarned;
 
     public IoThreads(int count) {
@@ -41,26 +41,26 @@ public final class IoThreads {
     }
 
     synchronized IoThread join() {
-        while (running.size() < count) {
-            running.add(new IoThread());
+        while (threads.size() < count) {
+            threads.add(new IoThread());
         }
-        clients++;
-        if (clients > MANY_CLIENTS && !hasWarned) {
+        clientCount++;
+        if (clientCount > MANY_CLIENTS && !hasWarned) {
             hasWarned = true;
             LOG.warn(
                     "{} raft-lock clients are open in this application; one client serves any number of threads, so share one and close the others",
-                    clients);
+                    clientCount);
         }
-        next = (next + 1) % count;
-        return running.get(next);
+        nextIndex = (nextIndex + 1) % count;
+        return threads.get(nextIndex);
     }
 
     /** Releases the thread obtained from {@link #join}. Must be called once per client. */
     synchronized void leave() {
-        clients--;
-        if (clients == 0) {
-            running.forEach(IoThread::stop);
-            running.clear();
+        clientCount--;
+        if (clientCount == 0) {
+            threads.forEach(IoThread::stop);
+            threads.clear();
         }
     }
 }

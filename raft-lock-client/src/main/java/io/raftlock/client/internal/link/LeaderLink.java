@@ -17,14 +17,14 @@ import java.util.random.RandomGenerator;
 /**
  * Finds the leader and keeps one connection to it. Owned by the loop.
  *
- * <p>A node that does not answer promptly may be dead or just far away. So the next one is tried in
- * parallel, and the first to answer is used.
+ * <p>A node that does not answer promptly may be dead or just far away. So the next node is tried
+ * in parallel, and the first to answer is used.
  *
  * <p>If the leader's connection breaks, the leader is tried first, as it may have been a mere
  * reset. If that fails too, its process has probably ended and the others are electing a successor:
  * the link waits at the next node, which announces the successor as soon as there is one.
  *
- * <p>If the leader stops responding, a {@link SuccessorWatch} looks out for the next one.
+ * <p>If the leader stops responding, a {@link SuccessorWatch} watches for the next leader.
  *
  * <p>Behind a load balancer, the leader's advertised address may be unreachable. The link then
  * reconnects through the balancer until it reaches the leader, at the pace of {@link Redials}.
@@ -37,8 +37,8 @@ public final class LeaderLink {
     private static final ClientLog LOG = new ClientLog(LeaderLink.class);
 
     /**
-     * How long hints to a failed node are ignored. Followers keep reporting a dead leader until
-     * they detect its failure.
+     * How long a <i>hint</i> (a node's report of who the leader is) is ignored if it names a node
+     * that has failed. Followers keep reporting a dead leader until they detect its failure.
      */
     private static final long AVOID_FAILED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -57,7 +57,9 @@ public final class LeaderLink {
     /** The backoff is reset after a connection to the leader has lasted this long. */
     private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** A refusal ends a connection that is older than this; see {@link #refused}. */
     private static final long LONGEST_REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final double PAUSE_GROWTH = 1.25;
@@ -71,7 +73,7 @@ public final class LeaderLink {
     private final Redials redials;
     private final SuccessorWatch successorWatch;
     private final SearchLog searchLog;
-    private final CredentialsCheck credentials;
+    private final CredentialsCheck credentialsCheck;
 
     /** Nodes that did not answer in time but still may, while the search goes on. */
     private final List<Attempt> lateAttempts = new ArrayList<>();
@@ -83,7 +85,7 @@ public final class LeaderLink {
      */
     private @Nullable Address front;
 
-    private Loop.@Nullable Timer pause;
+    private Loop.@Nullable Timer pauseTimer;
     private int hintsInARow;
     private boolean closed;
 
@@ -96,7 +98,7 @@ public final class LeaderLink {
     public record Settings(Request.Hello hello, long silenceNanos) {}
 
     /** Why a node is tried. */
-    private enum Reason {
+    private enum Trigger {
         ROUND_ROBIN,
         LEADER_HINT,
         PREVIOUS_LEADER,
@@ -147,7 +149,7 @@ public final class LeaderLink {
         this.owner = owner;
         this.searchLog = new SearchLog(endpoints);
         this.settings = settings;
-        this.credentials = new CredentialsCheck(settings.hello().login());
+        this.credentialsCheck = new CredentialsCheck(settings.hello().login());
         this.backoff = new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, PAUSE_GROWTH, random);
         this.redials = new Redials(random);
         this.successorWatch =
@@ -156,18 +158,18 @@ public final class LeaderLink {
 
     /** Starts searching for the leader, unless already connected or searching. */
     public void connect() {
-        if (!closed && current == null && pause == null) {
-            connectTo(endpoints.next(), Reason.ROUND_ROBIN);
+        if (!closed && current == null && pauseTimer == null) {
+            connectTo(endpoints.next(), Trigger.ROUND_ROBIN);
         }
     }
 
     public boolean isUp() {
-        return current != null && current.up;
+        return current != null && current.isUp;
     }
 
     /** Whether the connected node has proved to be the leader. */
     public boolean hasLeader() {
-        return current != null && current.up && current.leads;
+        return current != null && current.isUp && current.isConfirmedLeader;
     }
 
     /** Sends a request to the connected node. Requires {@link #isUp}. */
@@ -175,7 +177,7 @@ public final class LeaderLink {
         if (current == null) {
             throw new IllegalStateException("no connection");
         }
-        current.node.send(request, handler);
+        current.connection.send(request, handler);
     }
 
     /** Marks the connected node as the leader, after a response that only a leader can give. */
@@ -190,7 +192,7 @@ public final class LeaderLink {
     public void checkCredentials() {
         if (current != null && !current.credentialsChecked) {
             current.credentialsChecked = true;
-            credentials.ask(current.node);
+            credentialsCheck.ask(current.connection);
         }
     }
 
@@ -202,14 +204,14 @@ public final class LeaderLink {
     }
 
     /**
-     * Handles a refusal by a node that is overloaded or in its restore grace period. While it is
-     * the leader, no other node can do better. The link still moves on after a while, in case the
-     * node has lost its leadership without noticing.
+     * Handles a refusal by a node that is overloaded or in its restore grace period. As long as the
+     * node is the leader, trying another node would not help. The link still moves on after a
+     * while, in case the node has lost its leadership without noticing.
      */
     public void refused(String reason) {
         busy(reason);
         Attempt attempt = current;
-        if (attempt != null && attempt.node.isOlderThan(LONGEST_REFUSAL_NANOS)) {
+        if (attempt != null && attempt.connection.isOlderThan(LONGEST_REFUSAL_NANOS)) {
             leave(attempt, reason, null);
         } else {
             searchLog.notServed(loop.nanoTime());
@@ -219,7 +221,7 @@ public final class LeaderLink {
     /** Disconnects and resumes the search, unless the connection was only just established. */
     public void abandon(String reason) {
         Attempt attempt = current;
-        if (attempt != null && attempt.node.isEstablished()) {
+        if (attempt != null && attempt.connection.isEstablished()) {
             leave(attempt, reason, null);
         }
     }
@@ -231,54 +233,54 @@ public final class LeaderLink {
             current.end();
             current = null;
         }
-        closeLate();
+        closeLateAttempts();
     }
 
     private void endPause() {
-        if (pause != null) {
-            pause.cancel();
-            pause = null;
+        if (pauseTimer != null) {
+            pauseTimer.cancel();
+            pauseTimer = null;
         }
     }
 
-    private void closeLate() {
+    private void closeLateAttempts() {
         lateAttempts.forEach(Attempt::end);
         lateAttempts.clear();
     }
 
-    private void connectTo(Address address, Reason why) {
-        Attempt attempt = new Attempt(address, why);
+    private void connectTo(Address address, Trigger trigger) {
+        Attempt attempt = new Attempt(address, trigger);
         current = attempt;
-        attempt.node.open(transport, address);
+        attempt.connection.open(transport, address);
     }
 
     /**
      * Uses the first node to answer, and drops the others. A load balancer answers sooner than a
      * distant leader, so it does not cancel a pending attempt to reach a reported leader.
      */
-    private void use(Attempt first) {
+    private void use(Attempt winner) {
         boolean wasUp = isUp();
-        if (lateAttempts.remove(first)) {
+        if (lateAttempts.remove(winner)) {
             if (current != null) {
                 current.end();
             }
             endPause();
-            current = first;
+            current = winner;
         }
-        front = endpoints.isFront(first.address) ? first.address : null;
-        for (Attempt late : List.copyOf(lateAttempts)) {
-            if (late.why != Reason.LEADER_HINT
-                    || !endpoints.mayBeBehind(late.address, first.address)) {
-                lateAttempts.remove(late);
-                late.end();
+        front = endpoints.isFront(winner.address) ? winner.address : null;
+        for (Attempt lateAttempt : List.copyOf(lateAttempts)) {
+            if (lateAttempt.trigger != Trigger.LEADER_HINT
+                    || !endpoints.mayBeBehind(lateAttempt.address, winner.address)) {
+                lateAttempts.remove(lateAttempt);
+                lateAttempt.end();
             }
         }
-        endpoints.succeeded(first.address);
+        endpoints.succeeded(winner.address);
         if (wasUp) {
             owner.linkDown();
         }
-        if (current == first) {
-            first.up = true;
+        if (current == winner) {
+            winner.isUp = true;
             owner.linkUp();
         }
     }
@@ -295,7 +297,7 @@ public final class LeaderLink {
 
     private void fail(Attempt attempt, String reason) {
         endpoints.failed(attempt.address, reason, loop.nanoTime());
-        if (attempt.leads && attempt.node.isBroken()) {
+        if (attempt.isConfirmedLeader && attempt.connection.isBroken()) {
             redials.leaderLost(loop.nanoTime());
         }
         if (lateAttempts.remove(attempt)) {
@@ -306,14 +308,14 @@ public final class LeaderLink {
     }
 
     private void switchTo(Address successor) {
-        Attempt replaced = current;
-        if (replaced == null) {
+        Attempt oldLeader = current;
+        if (oldLeader == null) {
             return;
         }
         String reason = "has been replaced as the leader";
-        endpoints.failed(replaced.address, reason, loop.nanoTime());
-        if (disconnect(replaced, reason)) {
-            connectTo(successor, Reason.LEADER_HINT);
+        endpoints.failed(oldLeader.address, reason, loop.nanoTime());
+        if (disconnect(oldLeader, reason)) {
+            connectTo(successor, Trigger.LEADER_HINT);
         }
     }
 
@@ -329,10 +331,10 @@ public final class LeaderLink {
         if (attempt.wasStableLeader()) {
             backoff.reset();
         }
-        if (attempt.up) {
+        if (attempt.isUp) {
             owner.linkDown();
         }
-        return !closed && current == null && pause == null;
+        return !closed && current == null && pauseTimer == null;
     }
 
     private void leave(Attempt attempt, String reason, @Nullable Address hint) {
@@ -344,43 +346,43 @@ public final class LeaderLink {
             hintsInARow = 0;
             connectTo(
                     attempt.redialsNext ? endpoints.nextFront() : endpoints.next(),
-                    Reason.ROUND_ROBIN);
+                    Trigger.ROUND_ROBIN);
         } else {
             continueSearch(attempt, hint);
         }
     }
 
     private void continueSearch(Attempt previous, @Nullable Address hint) {
-        Address left = previous.address;
-        if (hint != null && mayFollow(hint, left)) {
+        Address previousAddress = previous.address;
+        if (hint != null && mayFollow(hint, previousAddress)) {
             hintsInARow++;
-            connectTo(hint, Reason.LEADER_HINT);
+            connectTo(hint, Trigger.LEADER_HINT);
             return;
         }
-        if (front != null && endpoints.mayBeBehind(left, front)) {
+        if (front != null && endpoints.mayBeBehind(previousAddress, front)) {
             // The members may be reachable only through the load balancer, so return to it.
-            connectTo(front, Reason.ROUND_ROBIN);
+            connectTo(front, Trigger.ROUND_ROBIN);
             return;
         }
         hintsInARow = 0;
-        if (redials.isDue() && endpoints.isFront(left)) {
+        if (redials.isDue() && endpoints.isFront(previousAddress)) {
             pause(
                     redials.nextPauseNanos(),
-                    () -> connectTo(endpoints.nextFront(), Reason.ROUND_ROBIN));
+                    () -> connectTo(endpoints.nextFront(), Trigger.ROUND_ROBIN));
         } else if (previous.brokeWhileLeading()) {
-            pause(backoff.nextNanos(), () -> connectTo(left, Reason.PREVIOUS_LEADER));
+            pause(backoff.nextNanos(), () -> connectTo(previousAddress, Trigger.PREVIOUS_LEADER));
         } else if (previous.indicatesCrash()) {
-            connectTo(endpoints.next(), Reason.AFTER_CRASH);
+            connectTo(endpoints.next(), Trigger.AFTER_CRASH);
         } else {
-            pause(backoff.nextNanos(), () -> connectTo(endpoints.next(), Reason.ROUND_ROBIN));
+            pause(backoff.nextNanos(), () -> connectTo(endpoints.next(), Trigger.ROUND_ROBIN));
         }
     }
 
     private void pause(long nanos, Runnable next) {
-        pause =
+        pauseTimer =
                 loop.schedule(
                         () -> {
-                            pause = null;
+                            pauseTimer = null;
                             next.run();
                         },
                         nanos);
@@ -390,28 +392,31 @@ public final class LeaderLink {
         endpoints.learn(hint);
         return !hint.equals(from)
                 && hintsInARow < MAX_HINTS_IN_A_ROW
-                && lateAttempts.stream().noneMatch(late -> late.address.equals(hint))
+                && lateAttempts.stream().noneMatch(lateAttempt -> lateAttempt.address.equals(hint))
                 && !endpoints.failedWithin(hint, AVOID_FAILED_NANOS, loop.nanoTime());
     }
 
     /** One attempt to use a node as the leader. */
     private final class Attempt implements NodeConnection.Owner {
         private final Address address;
-        private final Reason why;
-        private final NodeConnection node = new NodeConnection(loop, settings, this);
+        private final Trigger trigger;
+        private final NodeConnection connection = new NodeConnection(loop, settings, this);
         private Loop.Timer leaderTimer = Loop.Timer.NONE;
         private String nodeId = "";
         private boolean wasQuiet;
-        private boolean up;
+        private boolean isUp;
         private boolean awaitsLeader;
+
+        /** Whether the next attempt reconnects through a load balancer; see {@link Redials}. */
         private boolean redialsNext;
+
         private boolean credentialsChecked;
-        private boolean leads;
+        private boolean isConfirmedLeader;
         private long leadsSinceNanos;
 
-        Attempt(Address address, Reason why) {
+        Attempt(Address address, Trigger trigger) {
             this.address = address;
-            this.why = why;
+            this.trigger = trigger;
         }
 
         @Override
@@ -451,7 +456,7 @@ public final class LeaderLink {
         @Override
         public void leaderNamed(@Nullable Address leader, boolean isPush) {
             if (isPush && address.equals(leader)) {
-                leadsAgain();
+                resume();
             } else if (isPush && leader != null && endpoints.mayBeBehind(leader, address)) {
                 resendRequests();
             } else if (leader != null && mayFollow(leader, address)) {
@@ -471,7 +476,7 @@ public final class LeaderLink {
                 suspend();
             }
             if (current == this) {
-                leadsAgain();
+                resume();
             }
         }
 
@@ -493,11 +498,11 @@ public final class LeaderLink {
             endpoints.learnMembers(members, address);
         }
 
-        private void leadsAgain() {
+        private void resume() {
             if (awaitsLeader) {
                 awaitsLeader = false;
                 leaderTimer.cancel();
-                up = true;
+                isUp = true;
                 owner.linkUp();
             }
         }
@@ -516,9 +521,9 @@ public final class LeaderLink {
         private void suspend() {
             awaitsLeader = true;
             credentialsChecked = false;
-            node.dropCalls();
-            if (up) {
-                up = false;
+            connection.dropCalls();
+            if (isUp) {
+                isUp = false;
                 owner.linkDown();
             }
         }
@@ -527,40 +532,45 @@ public final class LeaderLink {
             if (redialsNext) {
                 return redials.nextPauseNanos();
             }
-            long pause = backoff.nextNanos();
+            long pauseNanos = backoff.nextNanos();
             boolean expectsSuccessor =
-                    leads || why == Reason.LEADER_HINT || why == Reason.AFTER_CRASH;
-            return expectsSuccessor ? Math.max(pause, SUCCESSOR_TIMEOUT_NANOS) : pause;
+                    isConfirmedLeader
+                            || trigger == Trigger.LEADER_HINT
+                            || trigger == Trigger.AFTER_CRASH;
+            return expectsSuccessor ? Math.max(pauseNanos, SUCCESSOR_TIMEOUT_NANOS) : pauseNanos;
         }
 
         void confirmLeader() {
             hintsInARow = 0;
-            closeLate();
+            closeLateAttempts();
             redials.stop();
             endpoints.forgetMisses();
-            if (!leads) {
-                leads = true;
+            if (!isConfirmedLeader) {
+                isConfirmedLeader = true;
                 leadsSinceNanos = loop.nanoTime();
                 searchLog.leaderFound(leadsSinceNanos);
             }
         }
 
         boolean brokeWhileLeading() {
-            return leads && !awaitsLeader && node.isBroken();
+            return isConfirmedLeader && !awaitsLeader && connection.isBroken();
         }
 
         /** Whether the leader whose connection broke has not accepted a new one either. */
         boolean indicatesCrash() {
-            return why == Reason.PREVIOUS_LEADER && !up && !awaitsLeader && node.isBroken();
+            return trigger == Trigger.PREVIOUS_LEADER
+                    && !isUp
+                    && !awaitsLeader
+                    && connection.isBroken();
         }
 
         boolean wasStableLeader() {
-            return leads && loop.nanoTime() - leadsSinceNanos > STEADY_NANOS;
+            return isConfirmedLeader && loop.nanoTime() - leadsSinceNanos > STEADY_NANOS;
         }
 
         void end() {
             leaderTimer.cancel();
-            node.close();
+            connection.close();
             if (wasQuiet) {
                 successorWatch.stop();
             }

@@ -15,14 +15,14 @@ public final class NettyLoop implements Loop {
     private static final ClientLog LOG = new ClientLog(NettyLoop.class);
 
     private final IoThreads threads;
-    private final IoThread shared;
+    private final IoThread ioThread;
     private volatile EventLoop thread;
     private final AtomicBoolean isShutDown = new AtomicBoolean();
 
     public NettyLoop(IoThreads threads) {
         this.threads = threads;
-        shared = threads.join();
-        thread = shared.liveLoop();
+        ioThread = threads.join();
+        thread = ioThread.liveLoop();
     }
 
     public EventLoop thread() {
@@ -41,10 +41,10 @@ public final class NettyLoop implements Loop {
         }
         try {
             thread.execute(task);
-        } catch (RejectedExecutionException ended) {
+        } catch (RejectedExecutionException rejection) {
             // A thread that has died is replaced, and the restart ends the calls that were dropped.
             if (isShutDown.get()) {
-                throw ended;
+                throw rejection;
             }
         }
     }
@@ -60,21 +60,20 @@ public final class NettyLoop implements Loop {
     }
 
     @Override
-    public void replaceDeadThread(Runnable died) {
-        if (!isShutDown.get() && shared.hasDied(thread)) {
-            died.run();
-            thread = shared.liveLoop();
+    public void replaceDeadThread(Runnable onDeath) {
+        if (!isShutDown.get() && ioThread.hasDied(thread)) {
+            onDeath.run();
+            thread = ioThread.liveLoop();
         }
     }
 
     @Override
     public Timer schedule(Runnable task, long delayNanos) {
         EventLoop owner = thread;
-        Future<?> scheduled =
-                owner.schedule(() -> runLogged(task), delayNanos, TimeUnit.NANOSECONDS);
+        Future<?> future = owner.schedule(() -> runLogged(task), delayNanos, TimeUnit.NANOSECONDS);
         return () -> {
             if (owner == thread) {
-                scheduled.cancel(false);
+                future.cancel(false);
             }
         };
     }

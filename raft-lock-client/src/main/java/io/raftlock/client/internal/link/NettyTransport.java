@@ -31,12 +31,15 @@ import java.util.concurrent.TimeUnit;
 public final class NettyTransport implements Transport {
     private static final ClientLog LOG = new ClientLog(NettyTransport.class);
 
-    /** Callers give up sooner, and try other nodes meanwhile. */
+    /** The socket's connect timeout. Callers give up sooner, and try other nodes meanwhile. */
     private static final int CONNECT_MILLIS = 10_000;
 
     private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(10);
 
-    /** If the name service does not answer, each name blocks a thread. */
+    /**
+     * The limit on concurrent look-ups. If the name service does not answer, each name blocks a
+     * thread.
+     */
     private static final int MAX_LOOKUPS = 32;
 
     private final NettyLoop loop;
@@ -95,7 +98,8 @@ public final class NettyTransport implements Transport {
     @Override
     public Connection connect(Address address, Listener listener) {
         if (tls != null) {
-            // Reloads in the background for the next connection, so that a slow disk delays nobody.
+            // Reloads the TLS files in the background, for the next connection, so that a slow disk
+            // delays nobody.
             lookups.execute(tls::look);
         }
         NettyConnection connection = new NettyConnection(listener, address);
@@ -163,18 +167,18 @@ public final class NettyTransport implements Transport {
             }
         }
 
-        private void secure(Channel to) {
-            socket = to;
+        private void secure(Channel channel) {
+            socket = channel;
             if (tls != null) {
                 SslHandler handler =
                         tls.get()
                                 .handler(
-                                        to.alloc(),
+                                        channel.alloc(),
                                         node.host(),
                                         node.port(),
                                         lookups,
                                         HANDSHAKE_LIMIT);
-                to.pipeline().addLast(handler);
+                channel.pipeline().addLast(handler);
             }
         }
     }

@@ -22,7 +22,10 @@ import java.util.concurrent.TimeUnit;
  * notices when the node stops answering. Owned by the loop.
  */
 final class NodeConnection implements Transport.Listener {
-    /** Enough to resolve the name of a nearby node and to connect to it. */
+    /**
+     * A node that is not connected within this time is <i>late</i>. It is enough to resolve the
+     * name of a nearby node and to connect to it.
+     */
     private static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -42,8 +45,8 @@ final class NodeConnection implements Transport.Listener {
     private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /**
-     * The silence allowed for a try. If the lock is cached, the leader delays its response for up
-     * to a second while it waits for the caching client.
+     * The silence allowed for an acquire that does not queue. If the lock is cached, the leader
+     * delays its response for up to a second while it waits for the caching client.
      */
     private static final long TRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
 
@@ -53,9 +56,9 @@ final class NodeConnection implements Transport.Listener {
     private static final int QUIET_ROUND_TRIPS = 4;
 
     /** The first version of the protocol that has optional fields. */
-    private static final int FIRST_WITH_OPTIONAL_FIELDS = 2;
+    private static final int FIRST_VERSION_WITH_OPTIONAL_FIELDS = 2;
 
-    private static final int FIRST_WITH_NESTING = 4;
+    private static final int FIRST_VERSION_WITH_NESTING = 4;
 
     private final Loop loop;
     private final Request.Hello hello;
@@ -66,7 +69,7 @@ final class NodeConnection implements Transport.Listener {
     private Loop.Timer timer = Loop.Timer.NONE;
     private boolean isLate;
     private boolean isHandshakeDone;
-    private boolean isWatched;
+    private boolean isSilenceCheckScheduled;
     private boolean isBroken;
 
     /** The silence timeout, which is raised above the configured value for a distant node. */
@@ -76,7 +79,7 @@ final class NodeConnection implements Transport.Listener {
     private long roundTripNanos = LONGEST_SILENCE_NANOS;
 
     private long handshakeDoneNanos;
-    private long silentSince;
+    private long silentSinceNanos;
 
     /**
      * The version of the member list that this node last reported, or 0. Not carried over to other
@@ -103,6 +106,10 @@ final class NodeConnection implements Transport.Listener {
         /** The node has rejected this client's credentials. */
         void denied(Response.Refused refused);
 
+        /**
+         * The node has reported the leader's address, or null if it knows of no leader. A
+         * <i>push</i> is a message that does not respond to a request.
+         */
         void leaderNamed(@Nullable Address leader, boolean isPush);
 
         /** The node has reported a changed member list. */
@@ -124,17 +131,17 @@ final class NodeConnection implements Transport.Listener {
         connection = transport.connect(address, this);
     }
 
-    private void expectWithin(long nanos, String missing) {
+    private void expectWithin(long nanos, String failureReason) {
         if (!isLate) {
             timer.cancel();
-            timer = loop.schedule(() -> late(missing), nanos);
+            timer = loop.schedule(() -> late(failureReason), nanos);
         }
     }
 
-    private void late(String missing) {
+    private void late(String failureReason) {
         isLate = true;
-        timer = loop.schedule(() -> owner.failed(missing), LATE_ANSWER_NANOS);
-        owner.late(missing);
+        timer = loop.schedule(() -> owner.failed(failureReason), LATE_ANSWER_NANOS);
+        owner.late(failureReason);
     }
 
     @Override
@@ -155,9 +162,9 @@ final class NodeConnection implements Transport.Listener {
         }
         isHandshakeDone = true;
         handshakeDoneNanos = loop.nanoTime();
-        long farNanos =
+        long distantSilenceNanos =
                 Math.min(LONGEST_SILENCE_NANOS, ROUND_TRIPS * (handshakeDoneNanos - sentNanos));
-        silenceNanos = Math.max(silenceNanos, farNanos);
+        silenceNanos = Math.max(silenceNanos, distantSilenceNanos);
         owner.greeted(welcome.nodeId());
     }
 
@@ -174,25 +181,27 @@ final class NodeConnection implements Transport.Listener {
         return isHandshakeDone && loop.nanoTime() - handshakeDoneNanos > nanos;
     }
 
-    void send(Request wanted, LeaderLink.ResponseHandler handler) {
+    void send(Request originalRequest, LeaderLink.ResponseHandler handler) {
         if (connection == null) {
             return;
         }
-        Request request = withSupportedHints(wanted);
+        Request request = withSupportedHints(originalRequest);
         long now = loop.nanoTime();
         if (!calls.understands(request)) {
             loop.execute(() -> handler.answered(Conversation.TOO_OLD, now));
             return;
         }
         if (calls.unanswered().isEmpty()) {
-            silentSince = now;
+            silentSinceNanos = now;
         }
-        Request asked =
-                request instanceof Request.AcquireWithExtras with ? with.acquire() : request;
-        boolean isTry = asked instanceof Request.Acquire acquire && !acquire.queue();
+        Request baseRequest =
+                request instanceof Request.AcquireWithExtras withExtras
+                        ? withExtras.acquire()
+                        : request;
+        boolean isTry = baseRequest instanceof Request.Acquire acquire && !acquire.queue();
         long callId = calls.begin(new Call(handler, now, isTry));
-        if (isHandshakeDone && !isWatched) {
-            watch(quietNanos());
+        if (isHandshakeDone && !isSilenceCheckScheduled) {
+            scheduleSilenceCheck(quietNanos());
         }
         connection.send(
                 new RequestFrame(
@@ -207,17 +216,18 @@ final class NodeConnection implements Transport.Listener {
         if (request instanceof Request.GiveUpSession giveUp && !calls.understands(request)) {
             return giveUp.close();
         }
-        return calls.version() < FIRST_WITH_NESTING
-                        && request instanceof Request.AcquireWithExtras with
-                ? with.extras().with(ExtraTerm.NESTED_IN, 0).addTo(with.acquire())
+        return calls.version() < FIRST_VERSION_WITH_NESTING
+                        && request instanceof Request.AcquireWithExtras withExtras
+                ? withExtras.extras().with(ExtraTerm.NESTED_IN, 0).addTo(withExtras.acquire())
                 : request;
     }
 
     /**
-     * Removes the caching fields for a node that is too old for them. It grants the lock uncached.
+     * Removes the caching fields for a node that is too old for them. Such a node grants the lock
+     * uncached.
      */
     private Request withSupportedFields(Request request) {
-        if (calls.version() < FIRST_WITH_OPTIONAL_FIELDS
+        if (calls.version() < FIRST_VERSION_WITH_OPTIONAL_FIELDS
                 && request instanceof Request.Acquire acquire) {
             return new Request.Acquire(
                     acquire.session(),
@@ -234,7 +244,7 @@ final class NodeConnection implements Transport.Listener {
      * and queries cover those without one.
      */
     private boolean asksForMembers(Request request) {
-        return calls.version() >= FIRST_WITH_OPTIONAL_FIELDS
+        return calls.version() >= FIRST_VERSION_WITH_OPTIONAL_FIELDS
                 && (request instanceof Request.KeepAlive || request instanceof Request.Describe);
     }
 
@@ -248,7 +258,7 @@ final class NodeConnection implements Transport.Listener {
         if (frame.isPush() && !isHandshakeDone) {
             return;
         }
-        silentSince = loop.nanoTime();
+        silentSinceNanos = loop.nanoTime();
         ClientAddresses members = frame.members();
         if (members != null) {
             membersVersion = members.version();
@@ -266,7 +276,7 @@ final class NodeConnection implements Transport.Listener {
         } else {
             Call call = calls.end(frame);
             if (call != null) {
-                roundTripNanos = Math.min(roundTripNanos, silentSince - call.sentNanos);
+                roundTripNanos = Math.min(roundTripNanos, silentSinceNanos - call.sentNanos);
                 call.handler.answered(response, call.sentNanos);
             }
         }
@@ -296,38 +306,39 @@ final class NodeConnection implements Transport.Listener {
         return Math.min(silenceNanos, Math.max(QUIET_NANOS, QUIET_ROUND_TRIPS * roundTripNanos));
     }
 
-    private void watch(long delayNanos) {
-        isWatched = true;
-        long due = loop.nanoTime() + delayNanos;
-        timer = loop.schedule(() -> checkSilence(due), delayNanos);
+    private void scheduleSilenceCheck(long delayNanos) {
+        isSilenceCheckScheduled = true;
+        long dueNanos = loop.nanoTime() + delayNanos;
+        timer = loop.schedule(() -> checkSilence(dueNanos), delayNanos);
     }
 
     /** Returns how much longer the node may be silent before this call is overdue. */
     private long dueInNanos(Call call, long now) {
-        long allowed = call.isTry ? Math.max(silenceNanos, TRY_NANOS) : silenceNanos;
-        return allowed - Math.min(now - silentSince, now - call.sentNanos);
+        long allowedNanos = call.isTry ? Math.max(silenceNanos, TRY_NANOS) : silenceNanos;
+        return allowedNanos - Math.min(now - silentSinceNanos, now - call.sentNanos);
     }
 
-    private void checkSilence(long due) {
-        isWatched = false;
+    private void checkSilence(long dueNanos) {
+        isSilenceCheckScheduled = false;
         long now = loop.nanoTime();
         if (calls.unanswered().isEmpty()) {
             return;
         }
-        long left =
+        long remainingNanos =
                 calls.unanswered().stream()
                         .mapToLong(call -> dueInNanos(call, now))
                         .min()
                         .orElseThrow();
-        if (left > 0) {
-            long untilQuiet = quietNanos() - (now - silentSince);
-            watch(Math.min(left, untilQuiet > 0 ? untilQuiet : quietNanos()));
-            if (untilQuiet <= 0 && now - due <= LATE_TIMER_NANOS) {
+        if (remainingNanos > 0) {
+            long untilQuiet = quietNanos() - (now - silentSinceNanos);
+            scheduleSilenceCheck(
+                    Math.min(remainingNanos, untilQuiet > 0 ? untilQuiet : quietNanos()));
+            if (untilQuiet <= 0 && now - dueNanos <= LATE_TIMER_NANOS) {
                 owner.quiet();
             }
-        } else if (now - due > LATE_TIMER_NANOS) {
+        } else if (now - dueNanos > LATE_TIMER_NANOS) {
             // Answers may be waiting in the socket: they are read before the next check.
-            watch(LATE_TIMER_NANOS);
+            scheduleSilenceCheck(LATE_TIMER_NANOS);
         } else {
             owner.failed("no longer answers");
         }

@@ -10,15 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Paces reconnects when the leader's advertised address is unreachable. The only way to reach the
- * leader is then to reconnect through the load balancer until it picks that node, so the first
- * pauses are short. Redials are limited per leader, and none are made while there is no leader.
- * Owned by the loop.
+ * Paces <i>redials</i>: the reconnects that are made when the leader's advertised address is
+ * unreachable. The only way to reach the leader is then to reconnect through the load balancer
+ * until it picks that node, so the first pauses are short. Redials are limited per leader, and none
+ * are made while there is no leader. Owned by the loop.
  */
 final class Redials {
     /**
-     * A random pick among five nodes misses the leader this many times in a row once in a million
-     * searches.
+     * The limit on redials per leader. With five nodes, the chance that this many random picks all
+     * miss the leader is about one in a million.
      */
     private static final int MAX_PER_LEADER = 64;
 
@@ -47,8 +47,8 @@ final class Redials {
     private final class Series {
         private final Backoff pauses =
                 new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, PAUSE_GROWTH, random);
-        private int left = MAX_PER_LEADER;
-        private long namedNanos;
+        private int remainingRedials = MAX_PER_LEADER;
+        private long lastReportedNanos;
     }
 
     Redials(RandomGenerator random) {
@@ -67,14 +67,14 @@ final class Redials {
 
     /** Records that a node reported a leader whose advertised address is unreachable. */
     void leaderNamed(Address leader, long nowNanos) {
-        byLeader.values().removeIf(series -> nowNanos - series.namedNanos > FORGET_NANOS);
+        byLeader.values().removeIf(series -> nowNanos - series.lastReportedNanos > FORGET_NANOS);
         current = null;
         if (isProbablyDead(leader, nowNanos)) {
             return;
         }
         if (byLeader.containsKey(leader) || byLeader.size() < MAX_LEADERS) {
             Series series = byLeader.computeIfAbsent(leader, unknown -> new Series());
-            series.namedNanos = nowNanos;
+            series.lastReportedNanos = nowNanos;
             current = series;
         }
     }
@@ -94,7 +94,7 @@ final class Redials {
     }
 
     boolean isDue() {
-        return current != null && current.left > 0;
+        return current != null && current.remainingRedials > 0;
     }
 
     /** Returns the pause before the next redial. Requires {@link #isDue}. */
@@ -102,7 +102,7 @@ final class Redials {
         if (current == null) {
             throw new IllegalStateException("no redial is due");
         }
-        current.left--;
+        current.remainingRedials--;
         return current.pauses.nextNanos();
     }
 }

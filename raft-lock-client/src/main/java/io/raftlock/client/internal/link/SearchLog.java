@@ -18,9 +18,9 @@ public final class SearchLog {
     private final Endpoints endpoints;
     private boolean isSearching;
     private boolean hasWarned;
-    private long sinceNanos;
-    private long latestNanos;
-    private long dueNanos;
+    private long searchStartNanos;
+    private long lastFailureNanos;
+    private long nextWarningNanos;
 
     SearchLog(Endpoints endpoints) {
         this.endpoints = endpoints;
@@ -32,16 +32,16 @@ public final class SearchLog {
      * responds.
      */
     void notServed(long nowNanos) {
-        boolean isSameSearch = isSearching && nowNanos - latestNanos < WARNING_INTERVAL_NANOS;
-        latestNanos = nowNanos;
+        boolean isSameSearch = isSearching && nowNanos - lastFailureNanos < WARNING_INTERVAL_NANOS;
+        lastFailureNanos = nowNanos;
         if (!isSameSearch) {
             isSearching = true;
             hasWarned = false;
-            sinceNanos = nowNanos;
-            dueNanos = nowNanos + FIRST_WARNING_NANOS;
-        } else if (nowNanos - dueNanos >= 0) {
+            searchStartNanos = nowNanos;
+            nextWarningNanos = nowNanos + FIRST_WARNING_NANOS;
+        } else if (nowNanos - nextWarningNanos >= 0) {
             hasWarned = true;
-            dueNanos = nowNanos + WARNING_INTERVAL_NANOS;
+            nextWarningNanos = nowNanos + WARNING_INTERVAL_NANOS;
             LOG.warn(
                     "still searching for the leader: {}",
                     noAnswer(duration(nowNanos), endpoints.failures()));
@@ -58,11 +58,12 @@ public final class SearchLog {
     }
 
     private Duration duration(long nowNanos) {
-        return Duration.ofSeconds(TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos));
+        return Duration.ofSeconds(TimeUnit.NANOSECONDS.toSeconds(nowNanos - searchStartNanos));
     }
 
-    public static String noAnswer(Duration tried, String nodes) {
+    /** Returns the message for a cluster that has not responded within the given time. */
+    public static String noAnswer(Duration elapsedTime, String nodes) {
         return "the cluster has not answered within %s; tried %s; check that a majority of the nodes is up, that the endpoints and TLS options are right, and that the cluster is not overloaded"
-                .formatted(Durations.seconds(tried), nodes);
+                .formatted(Durations.seconds(elapsedTime), nodes);
     }
 }

@@ -15,23 +15,29 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Listens at a second node while the leader is quiet, to learn of a successor as soon as one is
- * elected. A dead host or a partition closes no connection, and looks just like a slow leader.
- * Owned by the loop.
+ * Connects to a second node while the leader is <i>quiet</i> (unusually slow to respond), to learn
+ * of a successor as soon as one is elected. A dead host or a partition closes no connection, and
+ * looks just like a slow leader. Owned by the loop.
  *
- * <p>An overloaded leader makes all clients do this at once. Each therefore has at most one extra
- * connection, keeps it while the leader stays slow, and backs off if it fails.
+ * <p>An overloaded leader makes all clients do this at once. Each client therefore has at most one
+ * extra connection, keeps it while the leader stays slow, and backs off if the connection fails.
  */
 final class SuccessorWatch {
     /** How long the connection is kept after the leader was last quiet. */
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Keeps a node with outdated news from drawing the client away from a slow leader nonstop. */
+    /**
+     * Keeps a node with outdated information from repeatedly drawing the client away from a slow
+     * leader.
+     */
     private static final long PAUSE_AFTER_SWITCH_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
-    /** Needs no session, and a follower responds with the leader's address. */
+    /**
+     * The request to the second node. It needs no session, and a follower responds with the
+     * leader's address.
+     */
     private static final Request PROBE = new Request.Describe(new LockName("ping"));
 
     private final Loop loop;
@@ -42,7 +48,7 @@ final class SuccessorWatch {
     private final Backoff pauses;
 
     private @Nullable Listener listener;
-    private Loop.Timer linger = Loop.Timer.NONE;
+    private Loop.Timer lingerTimer = Loop.Timer.NONE;
     private long nextConnectNanos;
 
     SuccessorWatch(
@@ -63,22 +69,22 @@ final class SuccessorWatch {
 
     /** Starts or continues to listen. Called repeatedly while the leader is quiet. */
     void leaderQuiet(Address leader, String leaderId) {
-        linger.cancel();
-        linger = loop.schedule(this::stop, LINGER_NANOS);
+        lingerTimer.cancel();
+        lingerTimer = loop.schedule(this::stop, LINGER_NANOS);
         long nowNanos = loop.nanoTime();
         if (listener != null || nowNanos - nextConnectNanos < 0) {
             return;
         }
-        Address other = endpoints.alternativeTo(leader);
-        if (other != null) {
+        Address secondNode = endpoints.alternativeTo(leader);
+        if (secondNode != null) {
             nextConnectNanos = nowNanos + pauses.nextNanos();
-            listener = new Listener(other, leader, leaderId);
-            listener.node.open(transport, other);
+            listener = new Listener(secondNode, leader, leaderId);
+            listener.node.open(transport, secondNode);
         }
     }
 
     void stop() {
-        linger.cancel();
+        lingerTimer.cancel();
         pauses.reset();
         disconnect();
     }
@@ -90,7 +96,7 @@ final class SuccessorWatch {
         }
     }
 
-    private void found(Address successor) {
+    private void reportSuccessor(Address successor) {
         stop();
         nextConnectNanos = loop.nanoTime() + PAUSE_AFTER_SWITCH_NANOS;
         onSuccessor.accept(successor);
@@ -106,12 +112,12 @@ final class SuccessorWatch {
          * The quiet leader's advertised address. If the client may have reached it through a load
          * balancer or an alias, this is null until the response to the probe supplies it.
          */
-        private @Nullable Address advertised;
+        private @Nullable Address advertisedAddress;
 
         Listener(Address address, Address leader, String leaderId) {
             this.address = address;
             this.leaderId = leaderId;
-            advertised = endpoints.isFront(leader) ? null : leader;
+            advertisedAddress = endpoints.isFront(leader) ? null : leader;
         }
 
         @Override
@@ -119,28 +125,28 @@ final class SuccessorWatch {
             if (nodeId.equals(leaderId)) {
                 disconnect();
             } else {
-                node.send(PROBE, (response, sentNanos) -> answered(response));
+                node.send(PROBE, (response, sentNanos) -> onProbeResponse(response));
             }
         }
 
-        private void answered(Response response) {
+        private void onProbeResponse(Response response) {
             // Only a leader checks the caller's rights.
             if (response instanceof Response.LockFree
                     || response instanceof Response.LockHeld
                     || (response instanceof Response.Refused refused
                             && refused.code() == ErrorCode.DENIED)) {
-                found(address);
+                reportSuccessor(address);
             }
         }
 
         @Override
         public void leaderNamed(@Nullable Address leader, boolean isPush) {
             node.dropCalls();
-            if (advertised == null && !isPush) {
-                advertised = leader;
-            } else if (leader != null && !leader.equals(advertised)) {
+            if (advertisedAddress == null && !isPush) {
+                advertisedAddress = leader;
+            } else if (leader != null && !leader.equals(advertisedAddress)) {
                 endpoints.learn(leader);
-                found(leader);
+                reportSuccessor(leader);
             }
         }
 

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The connections of one generation of a client. They stop sending and receiving when the
- * generation fails. Owned by the loop.
+ * The connections of one {@linkplain SupervisedLoop.Generation generation} of a client. They stop
+ * sending and receiving when the generation fails. Owned by the loop.
  */
 public final class SupervisedTransport implements Transport {
     private final Transport transport;
     private final SupervisedLoop.Generation generation;
-    private final Set<Supervised> open = new LinkedHashSet<>();
+    private final Set<SupervisedConnection> openConnections = new LinkedHashSet<>();
 
     public SupervisedTransport(Transport transport, SupervisedLoop.Generation generation) {
         this.transport = transport;
@@ -26,9 +26,9 @@ public final class SupervisedTransport implements Transport {
 
     @Override
     public Connection connect(Address address, Listener listener) {
-        Supervised connection = new Supervised(listener);
+        SupervisedConnection connection = new SupervisedConnection(listener);
         if (!generation.hasFailed()) {
-            open.add(connection);
+            openConnections.add(connection);
             connection.socket = transport.connect(address, connection);
         }
         return connection;
@@ -36,10 +36,10 @@ public final class SupervisedTransport implements Transport {
 
     @Override
     public void reset() {
-        for (Supervised connection : List.copyOf(open)) {
+        for (SupervisedConnection connection : List.copyOf(openConnections)) {
             // Removed first, so that a connection that cannot be closed does not prevent every
             // restart.
-            open.remove(connection);
+            openConnections.remove(connection);
             if (connection.socket != null) {
                 connection.socket.abort();
             }
@@ -47,11 +47,11 @@ public final class SupervisedTransport implements Transport {
         transport.reset();
     }
 
-    private final class Supervised implements Connection, Listener {
+    private final class SupervisedConnection implements Connection, Listener {
         private final Listener listener;
         private @Nullable Connection socket;
 
-        Supervised(Listener listener) {
+        SupervisedConnection(Listener listener) {
             this.listener = listener;
         }
 
@@ -64,7 +64,7 @@ public final class SupervisedTransport implements Transport {
 
         @Override
         public void close() {
-            if (open.remove(this) && socket != null) {
+            if (openConnections.remove(this) && socket != null) {
                 socket.close();
             }
         }
