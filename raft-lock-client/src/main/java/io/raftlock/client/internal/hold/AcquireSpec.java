@@ -22,12 +22,14 @@ import java.util.Objects;
 /**
  * What to acquire, for which owner, and how.
  *
- * @param whenUnavailable the policy of the options, or else of the client
+ * @param whenUnavailable what to do while the cluster is unreachable, as set in the options or else
+ *     for the client
  * @param cacheNanos how long the lock stays cached after its release, or 0
  * @param asyncRelease whether the release returns without waiting for the cluster
- * @param handOff none unless the caller may wait in a local queue
- * @param detached the hold to take up, or null
- * @param inUse numbers of the acquires whose cached locks the owner is using
+ * @param handOff the limit on passing the cached lock among this client's callers; {@link
+ *     HandOffLimit#NONE} unless the caller may wait in a queue inside the client
+ * @param detached the detached hold to take up, or null for an ordinary acquire
+ * @param inUse the request numbers of the acquires whose cached locks the owner is using
  * @param readHold the read hold that the owner is upgrading, or null
  */
 public record AcquireSpec(
@@ -44,7 +46,7 @@ public record AcquireSpec(
     /**
      * Combines the options with the defaults of the client.
      *
-     * @throws IllegalArgumentException if the options do not apply to that kind of lock
+     * @throws IllegalArgumentException if the options do not apply to the kind of the given lock
      */
     public static AcquireSpec of(
             LockKey lock, long owner, AcquireOptions options, ClientSettings client) {
@@ -98,8 +100,8 @@ public record AcquireSpec(
     }
 
     /**
-     * Adapts this acquire for a thread that holds other locks. It must wait in the cluster, where
-     * deadlocks are detected.
+     * Adapts this acquire for a thread that holds other locks. Such a thread must wait in the
+     * cluster, where deadlocks are detected.
      */
     public AcquireSpec whileHolding(List<Long> cachedInUse, @Nullable Hold read) {
         return cachedInUse.isEmpty() && read == null && !handOff.isEnabled()
@@ -116,7 +118,10 @@ public record AcquireSpec(
                         read);
     }
 
-    /** Returns the proxy that waits in the cluster on behalf of this acquire's local queue. */
+    /**
+     * Returns the specification of a <i>proxy</i>: the one acquire that waits in the cluster on
+     * behalf of all callers that are queued for the lock inside this client.
+     */
     public AcquireSpec proxy(long owner) {
         OptionValues values = new OptionValues();
         values.extras = ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1);
@@ -134,7 +139,10 @@ public record AcquireSpec(
                 null);
     }
 
-    /** Returns the take-up of a hold. Only the cluster can grant it, so it is never local. */
+    /**
+     * Adapts this acquire to take up a detached hold. Only the cluster can grant such an acquire,
+     * so {@link UnavailablePolicy#LOCAL} is treated as {@link UnavailablePolicy#REFUSE}.
+     */
     public AcquireSpec takingUp(DetachedHold hold) {
         boolean isLocal = whenUnavailable == UnavailablePolicy.LOCAL;
         return new AcquireSpec(

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class CachedLock {
     private final Owner cache;
-    private final Hold granted;
+    private final Hold clusterHold;
     private final Loop loop;
     private final ClientMetrics metrics;
 
@@ -29,13 +29,13 @@ public final class CachedLock {
 
     // Guarded by this.
     private final SpareTokens tokens;
-    private @Nullable Hold use;
+    private @Nullable Hold currentUse;
     private boolean isEvicted;
 
     /**
      * Whether callers are queued for the lock in this client. New callers must not overtake them.
      */
-    private boolean isAwaited;
+    private boolean hasLocalWaiters;
 
     /** When this client learned that another client is waiting, or null. */
     private @Nullable Long recalledNanos;
@@ -61,41 +61,42 @@ public final class CachedLock {
          */
         void released(CachedLock lock);
 
-        /** Evicts the lock of that acquire, if it is cached. */
+        /** Evicts the lock that was acquired with the given request number, if it is cached. */
         void evict(long number);
     }
 
     /**
-     * @param granted the hold as the cluster knows it, which is never handed to an owner
+     * @param clusterHold the hold as the cluster knows it, which is never handed to an owner
      */
     public CachedLock(
-            Owner cache, Hold granted, SpareTokens tokens, Loop loop, ClientMetrics metrics) {
+            Owner cache, Hold clusterHold, SpareTokens tokens, Loop loop, ClientMetrics metrics) {
         this.cache = cache;
-        this.granted = granted;
+        this.clusterHold = clusterHold;
         this.tokens = tokens;
         this.loop = loop;
         this.metrics = metrics;
     }
 
+    /** Returns the hold as the cluster knows it, which spans all uses. */
     public Hold granted() {
-        return granted;
+        return clusterHold;
     }
 
     /** Returns the current use, or null if the lock is idle. */
     public synchronized @Nullable Hold use() {
-        return use;
+        return currentUse;
     }
 
     /** Begins the use for which the cluster has granted the lock. */
     public Hold firstUse(AcquireSpec spec) {
-        return begin(spec, granted.token());
+        return begin(spec, clusterHold.token());
     }
 
     private synchronized Hold begin(AcquireSpec spec, FencingToken token) {
         Hold hold = new Hold(this, token);
         hold.measure(metrics);
         cacheNanos = spec.cacheNanos();
-        use = hold;
+        currentUse = hold;
         return hold;
     }
 
@@ -144,7 +145,7 @@ public final class CachedLock {
     }
 
     private boolean isFreeFor(AcquireSpec spec, long nowNanos) {
-        return isIdleAndCompatible(spec) && !isWanted() && nowNanos - expiryNanos < 0;
+        return isIdleAndCompatible(spec) && !hasWaiters() && nowNanos - expiryNanos < 0;
     }
 
     /**
@@ -152,29 +153,29 @@ public final class CachedLock {
      * would describe the holder wrongly.
      */
     private boolean isIdleAndCompatible(AcquireSpec spec) {
-        return use == null
+        return currentUse == null
                 && !isEvicted
                 && spec.isCacheable()
-                && spec.lock().metadata().equals(granted.metadata());
+                && spec.lock().metadata().equals(clusterHold.metadata());
     }
 
-    private boolean isWanted() {
-        return isAwaited || recalledNanos != null;
+    private boolean hasWaiters() {
+        return hasLocalWaiters || recalledNanos != null;
     }
 
     /** Whether a caller of this client uses the lock or waits for it. */
     public synchronized boolean isBusy() {
-        return use != null || isAwaited;
+        return currentUse != null || hasLocalWaiters;
     }
 
     /** Sets whether callers wait for the lock in this client. Loop thread. */
     public synchronized void setAwaited(boolean awaited) {
-        isAwaited = awaited;
+        hasLocalWaiters = awaited;
     }
 
     /**
-     * Records that another client is waiting. Hand-off limits count from the first recall. Loop
-     * thread.
+     * Records a <i>recall</i>: the cluster's request to return the lock because another client is
+     * waiting. Hand-off limits count from the first recall. Loop thread.
      */
     public synchronized void recall(long sinceNanos) {
         if (recalledNanos == null) {
@@ -183,10 +184,10 @@ public final class CachedLock {
     }
 
     public synchronized boolean isRecalledAndUnused() {
-        return recalledNanos != null && use == null;
+        return recalledNanos != null && currentUse == null;
     }
 
-    /** See {@link SpareTokens#renewed}. */
+    /** Adds the next range of tokens. Returns false if the range has no new tokens. */
     public synchronized boolean renewed(Response.Grant range) {
         return tokens.renewed(range);
     }
@@ -198,21 +199,21 @@ public final class CachedLock {
     public boolean keep() {
         long now = loop.nanoTime();
         boolean needsCheck;
-        boolean isWanted;
+        boolean hasWaiters;
         synchronized (this) {
             if (isEvicted || cacheNanos == 0) {
                 return false;
             }
             metrics.cached(1);
-            use = null;
-            isWanted = isWanted();
+            currentUse = null;
+            hasWaiters = hasWaiters();
             expiryNanos = now + cacheNanos;
             needsCheck = checkNanos == null || expiryNanos - checkNanos < 0;
             if (needsCheck) {
                 checkNanos = expiryNanos;
             }
         }
-        if (isWanted) {
+        if (hasWaiters) {
             post(() -> cache.released(this));
         }
         if (needsCheck) {
@@ -225,7 +226,7 @@ public final class CachedLock {
         timer.cancel();
         long leftNanos;
         synchronized (this) {
-            if (isEvicted || use != null) {
+            if (isEvicted || currentUse != null) {
                 checkNanos = null;
                 return;
             }
@@ -235,22 +236,22 @@ public final class CachedLock {
         if (leftNanos > 0) {
             timer = loop.schedule(this::checkExpiry, leftNanos);
         } else {
-            cache.evict(granted.number());
+            cache.evict(clusterHold.number());
         }
     }
 
     /**
-     * Allows no further use. Loop thread.
+     * Marks the lock as evicted, so that no further use can begin. Loop thread.
      *
      * @return the current use, whose release goes to the cluster, or null if there is none
      */
     public synchronized @Nullable Hold evict() {
         timer.cancel();
         isEvicted = true;
-        if (use == null) {
+        if (currentUse == null) {
             metrics.cached(-1);
         }
-        return use;
+        return currentUse;
     }
 
     private void post(Runnable task) {

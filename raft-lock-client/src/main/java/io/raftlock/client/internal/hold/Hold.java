@@ -30,7 +30,9 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class Hold {
     private static final ClientLog LOG = new ClientLog(Hold.class);
 
-    /** The limit on warnings per check. The rest are left for the next check. */
+    /**
+     * The limit on warnings per call of {@link #warnOfAbandoned}. The rest wait for the next call.
+     */
     private static final int MAX_WARNINGS = 10;
 
     private static final State.Held UNLIMITED = new State.Held(null, LossReason.MAX_HOLD_REACHED);
@@ -70,7 +72,8 @@ public final class Hold {
     private boolean asyncRelease;
 
     /**
-     * Null until an owner receives the hold, and again once it is reported as lost or abandoned.
+     * Who can release the hold. Null until an owner receives the hold, and again once the hold is
+     * reported as lost or abandoned.
      */
     private volatile @Nullable Holder holder;
 
@@ -119,13 +122,13 @@ public final class Hold {
 
     /** Creates a hold for one use of a cached lock. */
     Hold(CachedLock cached, FencingToken token) {
-        Hold granted = cached.granted();
-        this.lock = granted.lock;
-        this.number = granted.number;
+        Hold clusterHold = cached.granted();
+        this.lock = clusterHold.lock;
+        this.number = clusterHold.number;
         this.token = token;
         this.cached = cached;
-        this.loop = granted.loop;
-        this.lender = granted.lender;
+        this.loop = clusterHold.loop;
+        this.lender = clusterHold.lender;
         this.state = new AtomicReference<>(UNLIMITED);
     }
 
@@ -198,7 +201,7 @@ public final class Hold {
         return lock.owner();
     }
 
-    /** Returns the number of the acquire that was granted. */
+    /** Returns the request number of the acquire that was granted. */
     public long number() {
         return number;
     }
@@ -217,6 +220,7 @@ public final class Hold {
         return token;
     }
 
+    /** Returns the source of this hold, whose lease the hold depends on. */
     public Lender lender() {
         return lender;
     }
@@ -236,8 +240,8 @@ public final class Hold {
      * working under the lock.
      */
     public boolean isReliedOn() {
-        Holder now = holder;
-        return now != null && now.isThread() && !now.isGone();
+        Holder currentHolder = holder;
+        return currentHolder != null && currentHolder.isThread() && !currentHolder.isGone();
     }
 
     public void setHolder(Holder newHolder) {
@@ -253,17 +257,17 @@ public final class Hold {
     }
 
     private boolean isAbandoned() {
-        Holder now = holder;
-        return now != null && now.isGone() && isHeld();
+        Holder currentHolder = holder;
+        return currentHolder != null && currentHolder.isGone() && isHeld();
     }
 
     private void warn() {
-        Holder gone = holder;
+        Holder formerHolder = holder;
         holder = null;
-        if (gone != null) {
+        if (formerHolder != null) {
             LOG.warn(
                     "{}. It stays locked until {}",
-                    gone.describeAbandoned(this),
+                    formerHolder.describeAbandoned(this),
                     deadlineNanos() == null ? "its client is closed" : "its maxHold has elapsed");
         }
     }
@@ -281,15 +285,17 @@ public final class Hold {
 
     /** Like {@link #leftNanos()}, but never ends the hold, and so allocates nothing. */
     public long peekLeftNanos() {
-        return Math.max(0, leftNanos(current(), loop.nanoTime()));
+        return Math.max(0, leftNanos(currentState(), loop.nanoTime()));
     }
 
-    private long leftNanos(State seen, long now) {
-        if (!(seen instanceof State.Held held)) {
+    private long leftNanos(State snapshot, long now) {
+        if (!(snapshot instanceof State.Held held)) {
             return 0;
         }
-        long left = lender.leaseLeftNanos(now);
-        return held.deadlineNanos == null ? left : Math.min(left, held.deadlineNanos - now);
+        long leaseLeftNanos = lender.leaseLeftNanos(now);
+        return held.deadlineNanos == null
+                ? leaseLeftNanos
+                : Math.min(leaseLeftNanos, held.deadlineNanos - now);
     }
 
     /** Returns why the hold was lost, or null if it is held or was released. */
@@ -303,15 +309,15 @@ public final class Hold {
 
     /** Whether its owner ended the hold before it was lost. */
     public boolean wasReleased() {
-        return current() instanceof State.Ended ended && ended.lost == null;
+        return currentState() instanceof State.Ended ended && ended.lost == null;
     }
 
     /** Whether the hold is known to be over. Does not read the clock. */
     public boolean hasEnded() {
-        return current() instanceof State.Ended;
+        return currentState() instanceof State.Ended;
     }
 
-    private State current() {
+    private State currentState() {
         return Objects.requireNonNull(state.get());
     }
 
@@ -320,11 +326,11 @@ public final class Hold {
      * that no thread sees the lock held again, even if a pending extension succeeds.
      */
     private State stateAt(long nowNanos) {
-        State current = current();
+        State current = currentState();
         while (current instanceof State.Held held && held.isExpired(nowNanos)) {
             boolean unused =
                     end(held, held.atDeadline == LossReason.FORCED ? FORCED_OUT : TIMED_OUT);
-            current = current();
+            current = currentState();
         }
         return current;
     }
@@ -377,8 +383,8 @@ public final class Hold {
     /** Ends the hold at its owner's request. Returns false if it was already lost or released. */
     public boolean startRelease() {
         while (isHeld()) {
-            State before = current();
-            if (before instanceof State.Held && end(before, RELEASED)) {
+            State previousState = currentState();
+            if (previousState instanceof State.Held && end(previousState, RELEASED)) {
                 return true;
             }
         }
@@ -388,10 +394,10 @@ public final class Hold {
     /** Ends the hold without its owner's request. Loop thread. */
     public void lose(LossReason reason, Callbacks callbacks) {
         timer.cancel();
-        LossReason first = end(new State.Ended(reason)).lost;
-        if (first != null) {
+        LossReason firstReason = end(new State.Ended(reason)).lost;
+        if (firstReason != null) {
             whenRevoked.run();
-            reportLoss(first, callbacks);
+            reportLoss(firstReason, callbacks);
         }
     }
 
@@ -403,44 +409,48 @@ public final class Hold {
     /** Completes {@link #lost} if the hold was lost, without the loop's help. Any thread. */
     void reportIfLost(Callbacks callbacks) {
         LossReason reason = lossReason();
-        LossReason first = reason == null ? null : end(new State.Ended(reason)).lost;
-        if (first != null && !lost.isDone()) {
-            reportLoss(first, callbacks);
+        LossReason firstReason = reason == null ? null : end(new State.Ended(reason)).lost;
+        if (firstReason != null && !lost.isDone()) {
+            reportLoss(firstReason, callbacks);
         }
     }
 
     /** Ends the hold unless it has already ended, and returns how it ended. */
-    private State.Ended end(State.Ended how) {
-        State current = current();
+    private State.Ended end(State.Ended endState) {
+        State current = currentState();
         while (current instanceof State.Held) {
-            current = end(current, how) ? how : current();
+            current = end(current, endState) ? endState : currentState();
         }
         return (State.Ended) current;
     }
 
-    /** Returns false if another thread has changed the state. */
-    private boolean end(State held, State.Ended how) {
-        boolean isFirst = state.compareAndSet(held, how);
+    /**
+     * Ends the hold if it is in the given state. Returns false if another thread has changed the
+     * state.
+     */
+    private boolean end(State held, State.Ended endState) {
+        boolean isFirst = state.compareAndSet(held, endState);
         if (isFirst && metrics != ClientMetrics.NONE) {
             metrics.held(-1);
             metrics.heldFor(lock, loop.nanoTime() - heldSinceNanos);
-            if (how.lost != null) {
-                countLoss(how.lost);
+            if (endState.lost != null) {
+                countLoss(endState.lost);
             }
         }
         return isFirst;
     }
 
-    /** Ends the hold at its deadline, if it has one. Loop thread. */
+    /** Schedules the end of the hold for its deadline, if it has one. Loop thread. */
     public void startTimer() {
         timer.cancel();
         long now = loop.nanoTime();
         // Another thread may already have seen the hold expire, and leaves the cleanup to the
         // timer.
-        State seen = current();
-        Long deadline = seen instanceof State.Held held ? held.deadlineNanos : Long.valueOf(now);
+        State snapshot = currentState();
+        Long deadline =
+                snapshot instanceof State.Held held ? held.deadlineNanos : Long.valueOf(now);
         // The owner runs as soon as it is woken, and may have released the hold by now.
-        if (deadline != null && !seen.equals(RELEASED)) {
+        if (deadline != null && !snapshot.equals(RELEASED)) {
             timer =
                     loop.schedule(
                             () -> lender.holdEnded(this, heldUntil(deadline).atDeadline),
@@ -460,7 +470,7 @@ public final class Hold {
 
     /** Returns the deadline, or null if the hold has none or has ended. */
     public @Nullable Long deadlineNanos() {
-        return current() instanceof State.Held held ? held.deadlineNanos : null;
+        return currentState() instanceof State.Held held ? held.deadlineNanos : null;
     }
 
     /** Sets the deadline. Returns false if the hold has ended. Loop thread. */

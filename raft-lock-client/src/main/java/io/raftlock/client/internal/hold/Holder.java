@@ -11,7 +11,7 @@ import java.lang.ref.WeakReference;
  * release the hold any more.
  */
 public final class Holder extends WeakReference<Object> {
-    /** Null for a grant. */
+    /** The thread's name, or null if the holder is a grant. */
     private final @Nullable String threadName;
 
     /** Identifies the thread in thread dumps, since virtual threads seldom have names. */
@@ -36,6 +36,7 @@ public final class Holder extends WeakReference<Object> {
         return threadName != null;
     }
 
+    /** Whether the thread has ended or the grant has been garbage collected. */
     boolean isGone() {
         // Not get(): calling it again and again may keep the grant from being garbage collected.
         return refersTo(null)

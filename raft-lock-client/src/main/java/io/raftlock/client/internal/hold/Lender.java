@@ -14,7 +14,7 @@ public interface Lender {
     LossReason leaseEnd();
 
     /** Returns the cluster's explanation of the loss, or an empty string. Any thread. */
-    String explanation(LossReason lost);
+    String explanation(LossReason reason);
 
     /** Called when a hold reaches its own deadline. */
     void holdEnded(Hold hold, LossReason reason);

@@ -7,12 +7,13 @@ package io.raftlock.client.internal.hold;
  * <p>An answer with the cluster time {@code clock}, to a frame sent at {@code sent}, shows that the
  * cluster clock read {@code clock} at {@code sent} or later. The cluster clock runs at most 1 %
  * faster than the local one, so it does not reach a deadline before {@code sent + 0.99 (deadline -
- * clock)}. Each answer gives such a bound and all of them hold, so the latest one is used: {@code
- * base} is the greatest {@code sent - 0.99 clock} seen.
+ * clock)}. Each answer gives such a bound and all of them hold, so the bound that lies furthest in
+ * the future is used: {@code base} is the greatest {@code sent - 0.99 clock} seen.
  *
  * <p>If the leader's clock jumps forward or this process's clock stops, the earlier bounds are too
- * late. A message that shows the cluster clock to be ahead of them replaces them with an estimate,
- * which is too late by that message's delay at most and lasts until the next answer.
+ * late. A message that shows the cluster clock to be ahead of those bounds replaces them with an
+ * estimate. The estimate is too late by at most the message's delay, and is used until the next
+ * answer.
  */
 public final class LocalDeadlines {
     /** Nanoseconds in a millisecond, less 1 % for the drift between the clocks. */
@@ -21,28 +22,31 @@ public final class LocalDeadlines {
     /** The cluster clock is rounded down to milliseconds. */
     private static final long ROUNDING_NANOS = 1_000_000;
 
-    private boolean known;
-    private boolean estimated;
+    private boolean hasBound;
+    private boolean isEstimate;
     private long base;
 
     /**
      * Records that the cluster clock has reached the given time, and replaces the bound if it
-     * contradicts that.
+     * proves to be too late.
      */
     public void reached(long clockMillis, long nowNanos) {
-        long latest = nowNanos - clockMillis * SAFE_NANOS_PER_MILLI;
-        if (known && base - latest > ROUNDING_NANOS) {
-            base = latest;
-            estimated = true;
+        long maxBase = nowNanos - clockMillis * SAFE_NANOS_PER_MILLI;
+        if (hasBound && base - maxBase > ROUNDING_NANOS) {
+            base = maxBase;
+            isEstimate = true;
         }
     }
 
+    /**
+     * Updates the bound from a response's cluster time and the time at which its request was sent.
+     */
     public void sample(long sentNanos, long clockMillis) {
         long candidate = sentNanos - clockMillis * SAFE_NANOS_PER_MILLI;
-        if (!known || estimated || candidate - base > 0) {
+        if (!hasBound || isEstimate || candidate - base > 0) {
             base = candidate;
-            known = true;
-            estimated = false;
+            hasBound = true;
+            isEstimate = false;
         }
     }
 
@@ -62,7 +66,7 @@ public final class LocalDeadlines {
      */
     public long localDeadline(long deadlineMillis, long firstSentNanos, long maxHoldMillis) {
         long fromRequest = earliestEnd(firstSentNanos, maxHoldMillis);
-        if (!known) {
+        if (!hasBound) {
             return fromRequest;
         }
         long fromClock = base + deadlineMillis * SAFE_NANOS_PER_MILLI;

@@ -13,12 +13,13 @@ import java.util.Objects;
  */
 public final class SpareTokens {
     /**
-     * Half of a log entry's tokens, so that the next range should arrive before this one runs out.
+     * The next range is requested when fewer tokens than this remain. It is half of the tokens that
+     * one log entry provides, so the next range should arrive before the current one runs out.
      */
     private static final int RENEWAL_THRESHOLD = 2_048;
 
     private long next;
-    private int left;
+    private int remainingCount;
 
     /** The range that follows, or null. */
     private Response.@Nullable Grant nextRange;
@@ -26,37 +27,37 @@ public final class SpareTokens {
     private boolean isRenewing;
 
     public SpareTokens(Response.Grant grant) {
-        use(grant);
+        startRange(grant);
     }
 
-    private void use(Response.Grant range) {
+    private void startRange(Response.Grant range) {
         next = range.firstSpare();
-        left = range.spareTokens();
+        remainingCount = range.spareTokens();
     }
 
     boolean isEmpty() {
-        return left == 0 && nextRange == null;
+        return remainingCount == 0 && nextRange == null;
     }
 
     FencingToken take() {
-        if (left == 0) {
-            use(Objects.requireNonNull(nextRange, "no token is left"));
+        if (remainingCount == 0) {
+            startRange(Objects.requireNonNull(nextRange, "no token is left"));
             nextRange = null;
         }
-        left--;
+        remainingCount--;
         return new FencingToken(next++);
     }
 
     /** Returns whether the caller must request the next range, which is true once per range. */
     boolean startRenewal() {
-        boolean isDue = left < RENEWAL_THRESHOLD && nextRange == null && !isRenewing;
+        boolean isDue = remainingCount < RENEWAL_THRESHOLD && nextRange == null && !isRenewing;
         isRenewing |= isDue;
         return isDue;
     }
 
-    /** Adds the next range; false if it has no new tokens. */
+    /** Adds the next range. Returns false if it has no new tokens. */
     boolean renewed(Response.Grant range) {
-        if (range.spareTokens() <= 0 || range.firstSpare() < next + left) {
+        if (range.spareTokens() <= 0 || range.firstSpare() < next + remainingCount) {
             return false;
         }
         nextRange = range;

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The holds whose owners have asked to be notified of a loss. Notifies them if the loop fails to.
- * Any thread may add and remove holds; the loss watcher checks them.
+ * Any thread may add and remove holds; the {@link LossWatcher} checks them.
  */
 public final class WatchedHolds implements LossWatcher.Watch {
     /**
@@ -53,13 +53,13 @@ public final class WatchedHolds implements LossWatcher.Watch {
 
     private long scan() {
         long nextNanos = Long.MAX_VALUE;
-        for (Iterator<Hold> each = holds.iterator(); each.hasNext(); ) {
-            Hold hold = each.next();
+        for (Iterator<Hold> iterator = holds.iterator(); iterator.hasNext(); ) {
+            Hold hold = iterator.next();
             if (hold.isHeld()) {
                 nextNanos = Math.min(nextNanos, hold.leftNanos());
             } else {
                 hold.reportIfLost(callbacks);
-                each.remove();
+                iterator.remove();
             }
         }
         return nextNanos;

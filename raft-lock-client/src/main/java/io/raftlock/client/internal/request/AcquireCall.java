@@ -38,7 +38,7 @@ public final class AcquireCall extends NumberedRequest {
     private final @Nullable Timeout timeout;
     private Loop.Timer timer = Loop.Timer.NONE;
     private Runnable onTimeout = () -> {};
-    private boolean inGracePeriod;
+    private boolean isInResponseGracePeriod;
     private Stage stage = Stage.REQUESTED;
     private @Nullable CancelCall cancel;
     private int resubmissions;
@@ -50,14 +50,17 @@ public final class AcquireCall extends NumberedRequest {
     private boolean triesFirst;
     private boolean isBehindLocalHold;
 
-    /** Set before the call is shared with other threads. */
-    private @Nullable Supplier<RuntimeException> unavailable;
+    /**
+     * The exception from {@link #failIfUnavailable}. Set before the call is shared with other
+     * threads.
+     */
+    private @Nullable Supplier<RuntimeException> unavailableException;
 
     /** Set before the call is shared with other threads. */
     private long begunNanos;
 
     /** The enclosing hold, if any. Set before the call is shared with other threads. */
-    private @Nullable Hold outer;
+    private @Nullable Hold enclosingHold;
 
     /**
      * A timeout that the loop enforces for a caller that does not block.
@@ -68,7 +71,7 @@ public final class AcquireCall extends NumberedRequest {
     public record Timeout(long deadlineNanos, @Nullable Supplier<RuntimeException> failure) {}
 
     /**
-     * A recall that has overtaken its grant.
+     * A recall (the cluster's request to give up a hold) that arrived before the hold's grant.
      *
      * @param sinceNanos the start of the revocation grace period
      */
@@ -118,12 +121,14 @@ public final class AcquireCall extends NumberedRequest {
         this.openCalls = openCalls;
     }
 
-    /** Creates the proxy that waits in the cluster on behalf of this call's local queue. */
+    /**
+     * Creates the {@linkplain AcquireSpec#proxy proxy} for the local queue that this call waits in.
+     */
     public AcquireCall proxy(long owner, CallPromise<Optional<Hold>> result) {
         AcquireCall proxy =
                 new AcquireCall(
                         spec.proxy(owner), WaitMode.LIMITED, result, null, roundTrip, openCalls);
-        // The limit is ignored, because each proxy stands for a caller that was admitted.
+        // The limit on open calls is ignored: each proxy stands for an admitted caller.
         boolean unused = openCalls.add(proxy);
         return proxy;
     }
@@ -150,6 +155,7 @@ public final class AcquireCall extends NumberedRequest {
         return owner == owner() && !Collections.disjoint(names, lock().names());
     }
 
+    /** Whether the call takes up a {@link DetachedHold}. */
     public boolean isTakeUp() {
         return spec.detached() != null;
     }
@@ -159,16 +165,22 @@ public final class AcquireCall extends NumberedRequest {
         return readHold;
     }
 
-    /** See {@link ExtraTerm#NESTED_IN}. */
-    public void nestIn(Hold held) {
-        outer = held;
+    /**
+     * Records the hold under which the caller makes this acquire; see {@link ExtraTerm#NESTED_IN}.
+     */
+    public void nestIn(Hold hold) {
+        enclosingHold = hold;
     }
 
+    /** Marks this call as an upgrade of the given read hold to a write hold. */
     public void upgrade(Hold read) {
         readHold = read;
     }
 
-    /** Whether the call may return without the lock. */
+    /**
+     * Whether the call is a <i>try</i>: one that may return without the lock, as {@code tryLock}
+     * does.
+     */
     public boolean isTry() {
         return waitMode != WaitMode.UNLIMITED;
     }
@@ -178,22 +190,29 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Records which async releases precede this acquire. Called before it is numbered.
+     * Records which async releases precede this acquire. Called before the acquire gets its request
+     * number.
      *
-     * @param release the sequence number of the latest one, or 0 if none is outstanding
-     * @param asTry whether it is sent as a try, although its caller waits
+     * @param release the sequence number of the latest async release, or 0 if none is outstanding
+     * @param asTry whether the acquire is first sent without queueing, although its caller is
+     *     willing to wait
      */
     public void follow(long release, boolean asTry) {
         precedingRelease = release;
         triesFirst = asTry;
     }
 
-    /** See {@link #follow}. */
+    /**
+     * Returns the sequence number of the latest async release before this acquire, or 0 if none was
+     * outstanding.
+     */
     public long precedingRelease() {
         return precedingRelease;
     }
 
-    /** See {@link #follow}. */
+    /**
+     * Whether the acquire is first sent without queueing, although its caller is willing to wait.
+     */
     public boolean triesFirst() {
         return triesFirst;
     }
@@ -207,13 +226,13 @@ public final class AcquireCall extends NumberedRequest {
      * hold first.
      */
     public void recalledEarly(EarlyRecall next) {
-        EarlyRecall kept = earlyRecall();
-        if (kept == null || next.endsHoldBefore(kept)) {
+        EarlyRecall storedRecall = earlyRecall();
+        if (storedRecall == null || next.endsHoldBefore(storedRecall)) {
             earlyRecall = next;
         }
     }
 
-    /** Returns null if the acquire was not recalled under its current number. */
+    /** Returns the stored recall, or null if there is none for the current request number. */
     public @Nullable EarlyRecall earlyRecall() {
         return earlyRecall != null && earlyRecall.recall.number() == number() ? earlyRecall : null;
     }
@@ -230,6 +249,10 @@ public final class AcquireCall extends NumberedRequest {
         return stage;
     }
 
+    /**
+     * Moves to the given stage, and samples the round trip time if this is the first response to a
+     * request that was sent once.
+     */
     public void stage(Stage next) {
         if (stage == Stage.REQUESTED && wasSentOnce()) {
             roundTrip.answered(lastSentNanos());
@@ -240,7 +263,7 @@ public final class AcquireCall extends NumberedRequest {
     /**
      * Starts the timeout if the loop enforces it.
      *
-     * @param afterTimeout cancels the acquire, which may have been granted or may still be
+     * @param afterTimeout cancels the acquire, which the cluster may have granted or may yet grant
      */
     public void startTimer(Loop loop, Runnable afterTimeout) {
         onTimeout = afterTimeout;
@@ -258,23 +281,23 @@ public final class AcquireCall extends NumberedRequest {
      * still be acquired.
      */
     public void timedOut(Loop loop) {
-        if (!inGracePeriod && failure() == null && isFirstAnswerDue()) {
-            inGracePeriod = true;
-            timer = loop.schedule(this::end, roundTrip.graceNanos());
+        if (!isInResponseGracePeriod && timeoutFailure() == null && isFirstAnswerDue()) {
+            isInResponseGracePeriod = true;
+            timer = loop.schedule(this::endAfterTimeout, roundTrip.graceNanos());
         } else {
-            end();
+            endAfterTimeout();
         }
     }
 
     private boolean isFirstAnswerDue() {
-        Session in = session();
-        return stage == Stage.REQUESTED && in != null && in.hasLeader();
+        Session session = session();
+        return stage == Stage.REQUESTED && session != null && session.hasLeader();
     }
 
     /** Called when the acquire is queued because the lock is held. */
     public void queued() {
-        if (inGracePeriod && !isBehindRelease()) {
-            end();
+        if (isInResponseGracePeriod && !isBehindRelease()) {
+            endAfterTimeout();
         }
     }
 
@@ -300,10 +323,10 @@ public final class AcquireCall extends NumberedRequest {
         return wasSent() ? firstSentNanos() : queuedLocallyNanos;
     }
 
-    private void end() {
-        Supplier<RuntimeException> failure = failure();
+    private void endAfterTimeout() {
+        Supplier<RuntimeException> failure = timeoutFailure();
         if (failure == null && !isBehindLocalHold && !isKnownToBeTaken()) {
-            failure = unavailable;
+            failure = unavailableException;
         }
         if (failure == null ? complete(Optional.empty()) : fail(failure)) {
             onTimeout.run();
@@ -311,22 +334,25 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     private boolean isKnownToBeTaken() {
-        Session in = session();
-        return stage == Stage.QUEUED && in != null && in.hasLeader() && !isBehindRelease();
+        Session session = session();
+        return stage == Stage.QUEUED
+                && session != null
+                && session.hasLeader()
+                && !isBehindRelease();
     }
 
     /** Whether the call may be queued behind a hold that this client has released. */
     private boolean isBehindRelease() {
-        Session in = session();
-        return in != null && in.isBehindRelease(this);
+        Session session = session();
+        return session != null && session.isBehindRelease(this);
     }
 
     /** Sets the exception for a timeout at which the lock is not known to be held. */
     public void failIfUnavailable(Supplier<RuntimeException> exception) {
-        unavailable = exception;
+        unavailableException = exception;
     }
 
-    private @Nullable Supplier<RuntimeException> failure() {
+    private @Nullable Supplier<RuntimeException> timeoutFailure() {
         return timeout == null ? null : timeout.failure;
     }
 
@@ -361,12 +387,12 @@ public final class AcquireCall extends NumberedRequest {
     /**
      * Gives up the call. Returns false if it was already settled. Any thread.
      *
-     * @param why the outcome as the caller sees it
+     * @param outcome the outcome as the caller sees it
      */
-    public boolean giveUp(ClientMetrics.Outcome why) {
+    public boolean giveUp(ClientMetrics.Outcome outcome) {
         boolean isFirst = promise.giveUp();
         if (isFirst) {
-            openCalls.settled(this, why);
+            openCalls.settled(this, outcome);
         }
         return isFirst;
     }
@@ -444,11 +470,11 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     @Override
-    Request toRequest(SessionId in, long answeredUpTo) {
+    Request toRequest(SessionId session, long answeredUpTo) {
         DetachedHold detached = spec.detached();
         if (detached != null) {
             return new Request.TakeUp(
-                    in,
+                    session,
                     number(),
                     answeredUpTo,
                     options().replacesMinHold ? lock() : lock().keepingMinHold(),
@@ -462,9 +488,9 @@ public final class AcquireCall extends NumberedRequest {
                         : lock().untimed().withCaching(isCached, spec.inUse());
         boolean queue = mayQueue() && !triesFirst;
         ExtraTerms extras =
-                outer == null || outer.hasEnded()
+                enclosingHold == null || enclosingHold.hasEnded()
                         ? options().extras
-                        : options().extras.with(ExtraTerm.NESTED_IN, outer.number());
-        return extras.addTo(new Request.Acquire(in, number(), answeredUpTo, queue, lock));
+                        : options().extras.with(ExtraTerm.NESTED_IN, enclosingHold.number());
+        return extras.addTo(new Request.Acquire(session, number(), answeredUpTo, queue, lock));
     }
 }

@@ -19,7 +19,7 @@ public final class CancelCall extends NumberedRequest {
     }
 
     @Override
-    Request toRequest(SessionId in, long answeredUpTo) {
-        return new Request.CancelAcquire(in, number(), answeredUpTo, acquire.number());
+    Request toRequest(SessionId session, long answeredUpTo) {
+        return new Request.CancelAcquire(session, number(), answeredUpTo, acquire.number());
     }
 }

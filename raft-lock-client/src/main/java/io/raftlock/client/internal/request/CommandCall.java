@@ -9,8 +9,8 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 
 /**
- * A request that acquires nothing and concerns no hold. Its promise completes with the response,
- * even if that is a refusal.
+ * A request that acquires nothing and concerns no hold, such as counting down a latch. Its promise
+ * completes with the response, even if that is a refusal.
  */
 public final class CommandCall extends NumberedRequest {
     private final LockName name;
@@ -42,7 +42,7 @@ public final class CommandCall extends NumberedRequest {
     }
 
     @Override
-    Request toRequest(SessionId in, long answeredUpTo) {
-        return factory.create(in, number(), answeredUpTo);
+    Request toRequest(SessionId session, long answeredUpTo) {
+        return factory.create(session, number(), answeredUpTo);
     }
 }

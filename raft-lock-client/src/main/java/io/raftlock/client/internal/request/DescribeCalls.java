@@ -23,17 +23,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Sends lock queries to the leader. They are read-only and need no session, so each is sent on
+ * Sends lock queries to the leader. Queries are read-only and need no session, so each is sent on
  * every new connection until it is answered. Owned by the loop.
  */
 public final class DescribeCalls {
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final LockName PINGED = new LockName("ping");
+    private static final LockName PING_LOCK_NAME = new LockName("ping");
 
     private final Loop loop;
     private final LeaderLink link;
-    private final Set<DescribeCall<?>> open = new LinkedHashSet<>();
+    private final Set<DescribeCall<?>> openQueries = new LinkedHashSet<>();
 
     public DescribeCalls(Loop loop, LeaderLink link) {
         this.loop = loop;
@@ -53,7 +53,8 @@ public final class DescribeCalls {
             CallPromise<Optional<T>> promise) {
 
         /**
-         * Runs the call's first step on the loop. The call fails if the client does. Any thread.
+         * Runs the call's first step on the loop. The call fails if the client has an internal
+         * error. Any thread.
          */
         public void begin(SupervisedLoop loop, Runnable step) {
             loop.submit(promise, cause -> promise.fail(() -> Errors.internalError(cause)), step);
@@ -61,11 +62,12 @@ public final class DescribeCalls {
 
         /** Completes the call if the response has the expected type, and returns whether it did. */
         boolean read(Response response) {
-            T found = reader.apply(response);
-            return found != null && promise.complete(Optional.of(found));
+            T result = reader.apply(response);
+            return result != null && promise.complete(Optional.of(result));
         }
     }
 
+    /** Returns a query for the lock's holder. */
     public static DescribeCall<LockInfo> holder(
             LockName name, CallPromise<Optional<LockInfo>> promise) {
         return new DescribeCall<>(
@@ -80,9 +82,10 @@ public final class DescribeCalls {
 
     /** Returns a query that only checks that there is a leader with a majority. */
     public static DescribeCall<LockInfo> ping(CallPromise<Optional<LockInfo>> promise) {
-        return holder(PINGED, promise);
+        return holder(PING_LOCK_NAME, promise);
     }
 
+    /** Returns a query for the lock's holders and waiters. */
     public static DescribeCall<LockDetails> details(
             LockName name, CallPromise<Optional<LockDetails>> promise) {
         return new DescribeCall<>(
@@ -96,7 +99,7 @@ public final class DescribeCalls {
     }
 
     public void start(DescribeCall<?> call) {
-        open.add(call);
+        openQueries.add(call);
         runOrFail(
                 call,
                 () -> {
@@ -113,57 +116,59 @@ public final class DescribeCalls {
         try {
             step.run();
         } catch (RuntimeException thrown) {
-            open.remove(call);
+            openQueries.remove(call);
             call.promise.fail(() -> Errors.internalError(thrown));
         }
     }
 
     /** Drops a query whose caller has given up. */
     public void giveUp(DescribeCall<?> call) {
-        open.remove(call);
+        openQueries.remove(call);
     }
 
+    /** Sends all open queries on the new connection. */
     public void linkUp() {
-        List.copyOf(open).forEach(call -> runOrFail(call, () -> send(call)));
+        List.copyOf(openQueries).forEach(call -> runOrFail(call, () -> send(call)));
     }
 
     /** Fails all open queries because the cluster has rejected this client. */
     public void refused(Response.Refused refused) {
-        List<DescribeCall<?>> failed = List.copyOf(open);
-        open.clear();
-        failed.forEach(call -> call.promise.fail(() -> Errors.refusal(call.name, refused)));
+        List<DescribeCall<?>> failedQueries = List.copyOf(openQueries);
+        openQueries.clear();
+        failedQueries.forEach(call -> call.promise.fail(() -> Errors.refusal(call.name, refused)));
     }
 
     /** Fails all open queries because the client is closed. */
     public void end() {
-        open.forEach(call -> call.promise.fail(Errors::closed));
-        open.clear();
+        openQueries.forEach(call -> call.promise.fail(Errors::closed));
+        openQueries.clear();
     }
 
     private void send(DescribeCall<?> call) {
         link.send(
-                call.request, (response, sent) -> runOrFail(call, () -> answered(call, response)));
+                call.request,
+                (response, sentNanos) -> runOrFail(call, () -> onResponse(call, response)));
     }
 
-    private void answered(DescribeCall<?> call, Response response) {
+    private void onResponse(DescribeCall<?> call, Response response) {
         if (call.read(response)) {
-            open.remove(call);
+            openQueries.remove(call);
             link.checkCredentials();
         } else if (response instanceof Response.LockFree) {
-            open.remove(call);
+            openQueries.remove(call);
             link.checkCredentials();
             call.promise.complete(Optional.empty());
         } else if (response instanceof Response.Refused refused
                 && refused.code() != ErrorCode.BUSY) {
-            open.remove(call);
+            openQueries.remove(call);
             call.promise.fail(() -> Errors.refusal(call.name, refused));
         } else {
-            Loop.Timer unused = loop.schedule(() -> sendAgain(call), PAUSE_NANOS);
+            Loop.Timer unused = loop.schedule(() -> sendAgain(call), RETRY_PAUSE_NANOS);
         }
     }
 
     private void sendAgain(DescribeCall<?> call) {
-        if (open.contains(call) && link.isUp()) {
+        if (openQueries.contains(call) && link.isUp()) {
             send(call);
         }
     }

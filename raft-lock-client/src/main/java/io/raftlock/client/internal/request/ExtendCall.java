@@ -39,6 +39,7 @@ public final class ExtendCall extends NumberedRequest {
         return promise;
     }
 
+    /** Fails the call because the hold was lost. */
     public void lost(LossReason reason) {
         promise.fail(() -> hold.lostException(reason));
     }
@@ -68,9 +69,9 @@ public final class ExtendCall extends NumberedRequest {
     }
 
     @Override
-    Request toRequest(SessionId in, long answeredUpTo) {
+    Request toRequest(SessionId session, long answeredUpTo) {
         return new Request.ExtendHold(
-                in,
+                session,
                 number(),
                 answeredUpTo,
                 hold.name(),

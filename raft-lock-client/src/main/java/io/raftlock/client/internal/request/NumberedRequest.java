@@ -26,9 +26,9 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     private long number;
     private long firstSentNanos;
     private long lastSentNanos;
-    private int sends;
-    private int retries;
-    private boolean answered;
+    private int sendCount;
+    private int retryCount;
+    private boolean isAnswered;
 
     /** The session that a request belongs to. */
     public interface Session {
@@ -50,8 +50,8 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     }
 
     /**
-     * Starts the request on the loop. If that throws, the request fails, because its caller waits
-     * for the result.
+     * Starts the request on the loop. If the step throws, the request fails, so that its caller is
+     * not left waiting.
      */
     public final void begin(SupervisedLoop loop, CallPromise<?> result, Runnable step) {
         loop.submit(result, this::clientFailed, () -> runOrFail(step));
@@ -63,7 +63,7 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
                 () -> wasSent() ? Errors.failedAfterSending(cause) : Errors.internalError(cause));
     }
 
-    /** Runs a step of the request, which fails if that throws. */
+    /** Runs a step of the request, and fails the request if the step throws. */
     public final void runOrFail(Runnable step) {
         try {
             step.run();
@@ -76,8 +76,8 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     public final void join(Session newSession) {
         session = newSession;
         number = 0;
-        sends = 0;
-        answered = false;
+        sendCount = 0;
+        isAnswered = false;
     }
 
     /** Returns the session of the request, or null if it has none yet. */
@@ -105,15 +105,15 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     }
 
     /**
-     * Whether a frame sent at that time may have had the current number. An acquire that is sent
-     * again under a new number must ignore late responses to the old one.
+     * Whether a frame sent at the given time may have carried the current request number. An
+     * acquire that is sent again under a new number must ignore late responses to the old one.
      */
     public final boolean wasSentBy(long sentNanos) {
         return wasSent() && sentNanos - firstSentNanos >= 0;
     }
 
     final void countSend(long nowNanos) {
-        sends++;
+        sendCount++;
         lastSentNanos = nowNanos;
     }
 
@@ -122,21 +122,21 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     }
 
     public final boolean wasSentOnce() {
-        return sends == 1;
+        return sendCount == 1;
     }
 
     /** Whether the answer has arrived, so that the request need not be sent again. */
     public final boolean isAnswered() {
-        return answered;
+        return isAnswered;
     }
 
     final void markAnswered() {
-        answered = true;
+        isAnswered = true;
     }
 
     /** Counts a retry, and returns the previous count. */
     final int countRetry() {
-        return retries++;
+        return retryCount++;
     }
 
     /** Whether another request settles this one, so that it must not be sent again. */
@@ -177,5 +177,9 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         return this instanceof AcquireCall call && call.fail(failure);
     }
 
-    abstract Request toRequest(SessionId in, long answeredUpTo);
+    /**
+     * Returns the protocol message, which also acknowledges the responses to all request numbers up
+     * to {@code answeredUpTo}.
+     */
+    abstract Request toRequest(SessionId sessionId, long answeredUpTo);
 }

@@ -18,7 +18,9 @@ public final class ReleaseCall extends NumberedRequest {
     private final @Nullable Reservation reservation;
     private boolean isAsync;
 
-    /** The reservation that replaces a detached hold. */
+    /**
+     * How long the lock stays reserved after a detach, and the secret that is needed to take it up.
+     */
     public record Reservation(long millis, long secret) {}
 
     /**
@@ -58,6 +60,7 @@ public final class ReleaseCall extends NumberedRequest {
         return promise;
     }
 
+    /** Fails the call because the hold was lost before the release took effect. */
     public void lost(LossReason reason) {
         if (hold.wasReleased()) {
             // Otherwise the loss was counted when the hold ended.
@@ -67,10 +70,10 @@ public final class ReleaseCall extends NumberedRequest {
     }
 
     @Override
-    Request toRequest(SessionId in, long answeredUpTo) {
+    Request toRequest(SessionId session, long answeredUpTo) {
         if (reservation != null) {
             return new Request.DetachHold(
-                    in,
+                    session,
                     number(),
                     answeredUpTo,
                     hold.name(),
@@ -80,6 +83,11 @@ public final class ReleaseCall extends NumberedRequest {
                     reservation.secret());
         }
         return new Request.Release(
-                in, number(), answeredUpTo, hold.name(), hold.owner(), hold.grantedToken().value());
+                session,
+                number(),
+                answeredUpTo,
+                hold.name(),
+                hold.owner(),
+                hold.grantedToken().value());
     }
 }

@@ -6,16 +6,17 @@ import java.util.concurrent.TimeUnit;
  * Decides whether an async release lingers, waiting briefly for the next acquire. Owned by the
  * loop.
  *
- * <p>The two share a log entry only if they are written together, but the loop often runs before
- * the caller has submitted the acquire. A release therefore lingers if each of the last few was
- * closely followed by an acquire. Any other release is sent at once.
+ * <p>A release and an acquire share a log entry only if they are written together, but the loop
+ * often runs before the caller has submitted the acquire. A release therefore lingers if each of
+ * the last few releases was closely followed by an acquire. Any other release is sent at once.
  */
 final class ReleasePacing {
-    /** Netty's timers may round this up to a millisecond. */
+    /** How long a release lingers. Netty's timers may round this up to a millisecond. */
     static final long LINGER_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
 
     /**
-     * A lower threshold would delay the last release of any task that takes a few locks in turn.
+     * How many releases in a row must be closely followed by an acquire before releases linger. A
+     * lower threshold would delay the last release of any task that takes a few locks in turn.
      */
     private static final int STREAK_TO_LINGER = 8;
 

@@ -4,26 +4,27 @@ import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 
-/** Asks for the next spare tokens of a cached lock. */
+/** Requests the next range of fencing tokens for further uses of a cached lock. */
 public final class RenewCall extends NumberedRequest {
-    private final Hold granted;
+    private final Hold clusterHold;
 
-    public RenewCall(Hold granted) {
-        this.granted = granted;
+    public RenewCall(Hold clusterHold) {
+        this.clusterHold = clusterHold;
     }
 
+    /** Returns the cached lock's hold as the cluster knows it. */
     public Hold granted() {
-        return granted;
+        return clusterHold;
     }
 
     @Override
-    Request toRequest(SessionId in, long answeredUpTo) {
+    Request toRequest(SessionId session, long answeredUpTo) {
         return new Request.RenewTokens(
-                in,
+                session,
                 number(),
                 answeredUpTo,
-                granted.name(),
-                granted.owner(),
-                granted.token().value());
+                clusterHold.name(),
+                clusterHold.owner(),
+                clusterHold.token().value());
     }
 }

@@ -45,15 +45,15 @@ public final class RequestSender {
     private final @Nullable NumberedRequest[] inFlight = new NumberedRequest[SLOTS];
 
     /** Acquires that have not been sent. */
-    private final Set<AcquireCall> acquires = new LinkedHashSet<>();
+    private final Set<AcquireCall> unsentAcquires = new LinkedHashSet<>();
 
     /** Releases, cancels and extensions that have not been sent. */
-    private final ArrayDeque<NumberedRequest> urgent = new ArrayDeque<>();
+    private final ArrayDeque<NumberedRequest> unsentUrgent = new ArrayDeque<>();
 
     private final ReleasePacing pacing = new ReleasePacing();
 
     /** Sends a lingering release if no other request flushes it first. */
-    private Loop.Timer linger = Loop.Timer.NONE;
+    private Loop.Timer lingerTimer = Loop.Timer.NONE;
 
     private long lastNumber;
     private long answeredUpTo;
@@ -62,7 +62,8 @@ public final class RequestSender {
     private @Nullable SessionId session;
 
     /**
-     * Counts attaches. Each one resends all requests, which makes earlier delayed retries obsolete.
+     * How often a connection has been attached to the session. Attaching resends all requests,
+     * which makes earlier delayed retries obsolete.
      */
     private long attachments;
 
@@ -85,8 +86,8 @@ public final class RequestSender {
     }
 
     /** Sends all pending requests once a connection is attached to the session. */
-    public void attached(SessionId to) {
-        session = to;
+    public void attached(SessionId sessionId) {
+        session = sessionId;
         attachments++;
         unanswered().forEach(this::send);
         sendWaiting();
@@ -109,45 +110,48 @@ public final class RequestSender {
         if (pacing.awaitsAcquire()) {
             pacing.acquired(loop.nanoTime());
         }
-        if (urgent.isEmpty() && acquires.isEmpty() && hasRoom(MAX_ACQUIRES_IN_FLIGHT)) {
+        if (unsentUrgent.isEmpty() && unsentAcquires.isEmpty() && hasRoom(MAX_ACQUIRES_IN_FLIGHT)) {
             sendFirst(call);
         } else {
-            acquires.add(call);
+            unsentAcquires.add(call);
             sendWaiting();
         }
     }
 
     /** Sends a release, a cancel or an extension, ahead of acquires that wait to be sent. */
     public void submitUrgent(NumberedRequest request) {
-        urgent.add(request);
+        unsentUrgent.add(request);
         sendWaiting();
     }
 
     /** As {@link #submitUrgent}, but the release may linger: see {@link ReleasePacing}. */
     public void submitAsync(ReleaseCall release) {
-        urgent.add(release);
+        unsentUrgent.add(release);
         if (pacing.released(loop.nanoTime())) {
-            linger = loop.schedule(this::sendWaiting, ReleasePacing.LINGER_NANOS);
+            lingerTimer = loop.schedule(this::sendWaiting, ReleasePacing.LINGER_NANOS);
         } else {
             sendWaiting();
         }
     }
 
-    /** Answers a recall. Needs no number and no retry: the cluster repeats the recall. */
+    /**
+     * Tells the cluster that a cached lock that it wants back is still in use. Needs no request
+     * number and no retry, because the cluster asks again.
+     */
     public void reportInUse(LockName name) {
         if (session != null) {
-            link.send(new Request.InUse(session, name), (response, sent) -> {});
+            link.send(new Request.InUse(session, name), (response, sentNanos) -> {});
         }
     }
 
     /** Removes a call that has not been sent. */
     public void withdraw(AcquireCall call) {
-        acquires.remove(call);
+        unsentAcquires.remove(call);
     }
 
     /** Removes a command that has not been sent. */
     public boolean withdrawUrgent(CommandCall call) {
-        return urgent.remove(call);
+        return unsentUrgent.remove(call);
     }
 
     /** Frees the slot of a request that has its response or no longer needs one. */
@@ -185,8 +189,8 @@ public final class RequestSender {
 
     /** Returns a pause that grows with each retry of the request. */
     public long retryPauseNanos(NumberedRequest request) {
-        long longest = FIRST_RETRY_NANOS << Math.min(request.countRetry(), MAX_DOUBLINGS);
-        return (long) (longest * (1 + random.nextDouble()) / 2);
+        long maxPauseNanos = FIRST_RETRY_NANOS << Math.min(request.countRetry(), MAX_DOUBLINGS);
+        return (long) (maxPauseNanos * (1 + random.nextDouble()) / 2);
     }
 
     /** Returns the request in flight with this number, or null. */
@@ -196,78 +200,82 @@ public final class RequestSender {
 
     /** Returns the requests that were sent but not answered, by number. */
     public List<NumberedRequest> unanswered() {
-        List<NumberedRequest> found = new ArrayList<>();
+        List<NumberedRequest> requests = new ArrayList<>();
         for (long number = answeredUpTo + 1; number <= lastNumber; number++) {
             NumberedRequest request = inFlight[slot(number)];
             if (request != null) {
-                found.add(request);
+                requests.add(request);
             }
         }
-        return found;
+        return requests;
     }
 
     /** Returns the acquires that have no answer yet, sent or not. */
     public List<AcquireCall> acquires() {
-        List<AcquireCall> found = new ArrayList<>(acquires);
+        List<AcquireCall> requests = new ArrayList<>(unsentAcquires);
         for (NumberedRequest request : unanswered()) {
             if (request instanceof AcquireCall acquire) {
-                found.add(acquire);
+                requests.add(acquire);
             }
         }
-        return found;
+        return requests;
     }
 
     /** Whether a release or a command has no answer yet. */
     public boolean isSettling() {
-        return open().anyMatch(
+        return pendingRequests()
+                .anyMatch(
                         request ->
                                 request instanceof ReleaseCall || request instanceof CommandCall);
     }
 
     /** Whether a detach has no answer yet. */
     public boolean isDetaching() {
-        return open().anyMatch(request -> request instanceof ReleaseCall call && call.isDetach());
+        return pendingRequests()
+                .anyMatch(request -> request instanceof ReleaseCall call && call.isDetach());
     }
 
     /** Returns the acquires whose cancels the cluster has not confirmed. */
     public Stream<AcquireCall> cancelling() {
-        return open().filter(CancelCall.class::isInstance)
+        return pendingRequests()
+                .filter(CancelCall.class::isInstance)
                 .map(cancel -> ((CancelCall) cancel).acquire());
     }
 
     /** Returns the holds whose releases the cluster has not confirmed. */
     public Stream<Hold> releasing() {
-        return open().filter(ReleaseCall.class::isInstance)
+        return pendingRequests()
+                .filter(ReleaseCall.class::isInstance)
                 .map(release -> ((ReleaseCall) release).hold());
     }
 
-    private Stream<NumberedRequest> open() {
-        return Stream.concat(unanswered().stream(), urgent.stream());
+    private Stream<NumberedRequest> pendingRequests() {
+        return Stream.concat(unanswered().stream(), unsentUrgent.stream());
     }
 
     /** Removes and returns the releases, cancels and extensions that were not sent. */
     public List<NumberedRequest> takeUnsentUrgent() {
-        List<NumberedRequest> taken = new ArrayList<>(urgent);
-        urgent.clear();
-        return taken;
+        List<NumberedRequest> requests = new ArrayList<>(unsentUrgent);
+        unsentUrgent.clear();
+        return requests;
     }
 
     /** Removes and returns the acquires that were not sent. */
     public List<AcquireCall> takeUnsentAcquires() {
-        List<AcquireCall> taken = new ArrayList<>(acquires);
-        acquires.clear();
-        return taken;
+        List<AcquireCall> requests = new ArrayList<>(unsentAcquires);
+        unsentAcquires.clear();
+        return requests;
     }
 
     private void sendWaiting() {
-        linger.cancel();
-        linger = Loop.Timer.NONE;
-        while (!urgent.isEmpty() && hasRoom(MAX_IN_FLIGHT)) {
-            sendFirst(urgent.remove());
+        lingerTimer.cancel();
+        lingerTimer = Loop.Timer.NONE;
+        while (!unsentUrgent.isEmpty() && hasRoom(MAX_IN_FLIGHT)) {
+            sendFirst(unsentUrgent.remove());
         }
-        while (!acquires.isEmpty() && hasRoom(MAX_ACQUIRES_IN_FLIGHT)) {
-            AcquireCall first = acquires.iterator().next();
-            acquires.remove(first);
+        while (!unsentAcquires.isEmpty() && hasRoom(MAX_ACQUIRES_IN_FLIGHT)) {
+            AcquireCall first = unsentAcquires.iterator().next();
+            unsentAcquires.remove(first);
             sendFirst(first);
         }
     }
@@ -290,14 +298,14 @@ public final class RequestSender {
             try {
                 link.send(request.toRequest(session, answeredUpTo), request);
             } catch (RuntimeException thrown) {
-                // The other requests, which are sent in the same turn, are not affected.
+                // The other requests, which are sent in the same loop iteration, are not affected.
                 request.failed(thrown);
             }
         }
     }
 
     /**
-     * Schedules a check for overdue responses. One may be lost while others arrive and the
+     * Schedules a check for overdue responses. A response may be lost while others arrive and the
      * connection seems healthy.
      */
     private void scheduleCheck() {

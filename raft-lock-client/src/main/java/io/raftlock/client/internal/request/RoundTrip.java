@@ -20,11 +20,11 @@ public final class RoundTrip {
     private final Loop loop;
     private volatile long usualNanos;
 
-    /** The slowest recent answer: decays a little with each answer. */
+    /** The longest recent response time, which decays a little with each answer. */
     private volatile long slowestNanos;
 
     private volatile boolean isWarm;
-    private int answers;
+    private int answerCount;
 
     public RoundTrip(Loop loop) {
         this.loop = loop;
@@ -35,36 +35,36 @@ public final class RoundTrip {
      * leader or of this process does not predict the next response.
      */
     void answered(long sentNanos) {
-        long latest = loop.nanoTime() - sentNanos;
+        long sampleNanos = loop.nanoTime() - sentNanos;
         long usual = usualNanos;
-        if (answers == 0) {
-            usual = latest;
-        } else if (latest < usual) {
-            usual -= (usual - latest) / 2;
+        if (answerCount == 0) {
+            usual = sampleNanos;
+        } else if (sampleNanos < usual) {
+            usual -= (usual - sampleNanos) / 2;
         } else {
-            usual = Math.min(latest, usual + usual / 4 + 1);
+            usual = Math.min(sampleNanos, usual + usual / 4 + 1);
         }
         usualNanos = usual;
-        slowestNanos = Math.max(latest, slowestNanos - slowestNanos / 32);
+        slowestNanos = Math.max(sampleNanos, slowestNanos - slowestNanos / 32);
         if (!isWarm) {
-            answers++;
-            isWarm = answers > WARM_UP_ANSWERS;
+            answerCount++;
+            isWarm = answerCount > WARM_UP_ANSWERS;
         }
     }
 
     /**
-     * Returns how a try should wait. If its timeout is shorter than an answer usually takes, it
-     * does not queue: the lock would be granted to a caller who has given up.
+     * Returns how a timed acquire should wait. If its timeout is shorter than an answer usually
+     * takes, it does not queue: the lock would be granted to a caller who has given up.
      */
-    public AcquireCall.WaitMode waitModeFor(long nanos) {
-        return isWarm && nanos < usualNanos
+    public AcquireCall.WaitMode waitModeFor(long timeoutNanos) {
+        return isWarm && timeoutNanos < usualNanos
                 ? AcquireCall.WaitMode.NONE
                 : AcquireCall.WaitMode.LIMITED;
     }
 
     /**
-     * Returns the response grace period: how long a try may wait past its timeout for its first
-     * response.
+     * Returns the response grace period: how long a timed acquire may wait past its timeout for its
+     * first response.
      */
     long graceNanos() {
         long slowest = slowestNanos;

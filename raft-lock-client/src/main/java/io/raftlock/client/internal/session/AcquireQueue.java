@@ -41,8 +41,8 @@ final class AcquireQueue {
     }
 
     /**
-     * Returns the acquires that the next keep-alive asks about; if there are too many for one, they
-     * take turns.
+     * Returns the request numbers that the next keep-alive asks about. If there are more than the
+     * limit, successive calls rotate through them.
      */
     List<Long> nextPending(int limit) {
         int count = Math.min(calls.size(), limit);

@@ -38,18 +38,18 @@ public final class AsyncReleases {
     private final SessionEvents events;
     private final Semaphore slots = new Semaphore(MAX_OUTSTANDING);
 
-    /** The oldest first. */
+    /** The releases that have not ended, oldest first. */
     private final Set<Release> outstanding = new LinkedHashSet<>();
 
     private final Map<Long, List<Hold>> byOwner = new HashMap<>();
 
-    /** Keyed by call, oldest first. */
-    private final Map<Object, Deferred> deferred = new LinkedHashMap<>();
+    /** The deferred step of each call, oldest first. */
+    private final Map<Object, DeferredStep> deferredSteps = new LinkedHashMap<>();
 
     private long lastSequence;
 
     /** A step that waits for all releases up to a sequence number. */
-    private record Deferred(long sequence, Runnable step) {}
+    private record DeferredStep(long sequence, Runnable step) {}
 
     AsyncReleases(SupervisedLoop loop, Callbacks callbacks, SessionEvents events) {
         this.loop = loop;
@@ -61,7 +61,7 @@ public final class AsyncReleases {
      * Starts the release of a hold that its owner has ended. Any thread.
      *
      * @param send runs on the loop
-     * @return false if too many are outstanding
+     * @return false if too many releases are outstanding
      */
     public boolean tryStart(Hold hold, Consumer<ReleaseCall> send) {
         if (!slots.tryAcquire()) {
@@ -100,12 +100,14 @@ public final class AsyncReleases {
         return isEmpty() ? 0 : lastSequence;
     }
 
-    /** Whether a release up to that sequence number is outstanding. */
+    /** Whether a release up to the given sequence number is outstanding. */
     boolean isOutstanding(long sequence) {
         return !isEmpty() && outstanding.iterator().next().sequence <= sequence;
     }
 
-    /** Whether any of the given locks has an outstanding release up to that sequence number. */
+    /**
+     * Whether any of the given locks has an outstanding release up to the given sequence number.
+     */
     boolean isOutstanding(long sequence, List<LockName> names) {
         return isOutstanding(sequence)
                 && outstanding.stream()
@@ -128,21 +130,21 @@ public final class AsyncReleases {
         if (isEmpty()) {
             step.run();
         } else {
-            deferred.put(call, new Deferred(lastSequence, step));
+            deferredSteps.put(call, new DeferredStep(lastSequence, step));
         }
     }
 
     /** Drops the call's deferred step, if any. */
     public void giveUp(Object call) {
-        deferred.remove(call);
+        deferredSteps.remove(call);
     }
 
     /** Drops all deferred steps after an internal failure, which also fails their calls. */
     void dropDeferred() {
-        deferred.clear();
+        deferredSteps.clear();
     }
 
-    private void ended(Release release) {
+    private void onReleaseEnded(Release release) {
         Hold hold = release.call.hold();
         if (release.hasEnded) {
             return;
@@ -156,11 +158,11 @@ public final class AsyncReleases {
                     return holds.isEmpty() ? null : holds;
                 });
         slots.release();
-        report(release.call);
+        reportIfFailed(release.call);
         runDueSteps();
     }
 
-    private void report(ReleaseCall call) {
+    private void reportIfFailed(ReleaseCall call) {
         try {
             Hold unused = call.promise().get();
         } catch (RuntimeException failure) {
@@ -176,13 +178,13 @@ public final class AsyncReleases {
     }
 
     private void runDueSteps() {
-        while (!deferred.isEmpty()) {
-            Map.Entry<Object, Deferred> oldest = deferred.entrySet().iterator().next();
-            Deferred next = oldest.getValue();
+        while (!deferredSteps.isEmpty()) {
+            Map.Entry<Object, DeferredStep> oldest = deferredSteps.entrySet().iterator().next();
+            DeferredStep next = oldest.getValue();
             if (isOutstanding(next.sequence)) {
                 return;
             }
-            deferred.remove(oldest.getKey());
+            deferredSteps.remove(oldest.getKey());
             next.step.run();
         }
     }
@@ -193,7 +195,7 @@ public final class AsyncReleases {
         private boolean hasEnded;
 
         Release(Hold hold) {
-            call = ReleaseCall.async(hold, CallPromise.withCallback(() -> ended(this)));
+            call = ReleaseCall.async(hold, CallPromise.withCallback(() -> onReleaseEnded(this)));
         }
     }
 }

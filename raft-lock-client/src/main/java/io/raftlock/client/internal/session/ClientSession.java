@@ -45,13 +45,13 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     private final SessionAnswers answers;
     private final SessionUpdates updates;
     private final AsyncReleases asyncReleases;
-    private volatile @Nullable Opened opened;
-    private volatile @Nullable LossReason ended;
+    private volatile @Nullable OpenState openState;
+    private volatile @Nullable LossReason endReason;
 
-    /** Set before {@link #ended}. */
+    /** The cluster's explanation of the session's end, or empty. Set before {@link #endReason}. */
     private volatile String explanation = "";
 
-    private record Opened(SessionId id, Lease lease) {}
+    private record OpenState(SessionId id, Lease lease) {}
 
     /**
      * What a session leaves behind: acquires that were never sent, releases without an answer, and
@@ -116,20 +116,20 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
 
     /** Returns the id, or empty until the cluster has opened the session. Any thread. */
     public Optional<SessionId> id() {
-        return Optional.ofNullable(opened).map(Opened::id);
+        return Optional.ofNullable(openState).map(OpenState::id);
     }
 
     /** Any thread. */
     @Override
     public boolean isLeaseLive(long nowNanos) {
-        Opened current = opened;
+        OpenState current = openState;
         return current != null && !generation.hasFailed() && current.lease.isLive(nowNanos);
     }
 
     /** Any thread. */
     @Override
     public long leaseLeftNanos(long nowNanos) {
-        Opened current = opened;
+        OpenState current = openState;
         return current == null || generation.hasFailed() ? 0 : current.lease.leftNanos(nowNanos);
     }
 
@@ -144,27 +144,30 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
 
     /** Returns why the session ended, or null. Any thread. */
     @Nullable LossReason ended() {
-        LossReason reason = ended;
+        LossReason reason = endReason;
         return reason == null && generation.hasFailed() ? LossReason.SESSION_EXPIRED : reason;
     }
 
     /**
-     * Returns how the cluster explained the end of the session, if that is why something was lost;
-     * empty otherwise. Any thread.
+     * Returns how the cluster explained the end of the session, if the session ended for the given
+     * reason, and otherwise an empty string. Any thread.
      */
     @Override
-    public String explanation(LossReason lost) {
-        if (lost == LossReason.SESSION_EXPIRED && generation.hasFailed() && explanation.isEmpty()) {
+    public String explanation(LossReason reason) {
+        if (reason == LossReason.SESSION_EXPIRED
+                && generation.hasFailed()
+                && explanation.isEmpty()) {
             return "an internal error of the client ended the session: " + generation.failure();
         }
-        return lost == ended ? explanation : "";
+        return reason == endReason ? explanation : "";
     }
 
     /**
-     * Returns the time until the session is suspect unless it is confirmed; 0 if it is suspect now.
+     * Returns the time until the session becomes {@linkplain Lease#suspectInNanos suspect}, or 0 if
+     * it is suspect now.
      */
     long suspectInNanos(long nowNanos) {
-        Opened current = opened;
+        OpenState current = openState;
         return current == null || generation.hasFailed()
                 ? 0
                 : current.lease.suspectInNanos(nowNanos);
@@ -172,7 +175,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
 
     /** Starts the lease once the cluster has opened the session on the current connection. */
     void opened(SessionId id, long ttlNanos, long sentNanos) {
-        opened = new Opened(id, new Lease(ttlNanos, sentNanos));
+        openState = new OpenState(id, new Lease(ttlNanos, sentNanos));
     }
 
     void attached() {
@@ -236,7 +239,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
             return;
         }
         Hold hold = call.hold();
-        if (hold.cached() != null && holds.uncached(hold.number()) != hold) {
+        if (hold.cached() != null && holds.evictAndGet(hold.number()) != hold) {
             // The cluster would apply the new deadline to the next use of the cached lock.
             call.lost(Objects.requireNonNullElse(hold.lossReason(), LossReason.NO_LONGER_HELD));
             return;
@@ -273,7 +276,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return acquires.nextPending();
     }
 
-    /** Returns the numbers of all acquires that wait in the cluster, and of lapsed holds. */
+    /** Returns the numbers of all acquires that wait in the cluster, and of {@link LapsedHolds}. */
     List<Long> allPending() {
         return acquires.allPending();
     }
@@ -289,7 +292,8 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     }
 
     /**
-     * Cancels the take-ups whose callers have not received their grants, and fails those callers.
+     * Cancels the {@linkplain AcquireCall#isTakeUp take-ups} whose callers have not received their
+     * grants, and fails those callers.
      */
     public void cancelTakeUps() {
         for (AcquireCall call : acquires.waiting()) {
@@ -323,7 +327,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
      * was still alive when the frame arrived.
      */
     void confirm(long sentNanos) {
-        Opened current = opened;
+        OpenState current = openState;
         if (current != null) {
             current.lease.confirm(loop.nanoTime(), sentNanos);
             keeper.confirmed(this);
@@ -348,7 +352,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
 
     /** Whether an owner in this client holds the lock, or is waiting for it. */
     public boolean isUsing(LockName name) {
-        return holds.include(name)
+        return holds.holdsLock(name)
                 || waitingCalls().stream().anyMatch(call -> call.lock().names().contains(name));
     }
 
@@ -363,7 +367,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         Hold hold = holds.remove(number);
         if (hold != null) {
             holds.lose(hold, reason);
-        } else if (ended == null) {
+        } else if (endReason == null) {
             acquires.gone(number, reason);
         }
     }
@@ -372,23 +376,26 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
      * Ends the session: its holds are lost and its waiting calls fail. Acquires that were never
      * sent are left for the next session.
      */
-    Leftovers end(LossReason reason, String why, Supplier<? extends RuntimeException> failure) {
-        explanation = why;
-        ended = reason;
-        Opened current = opened;
+    Leftovers end(
+            LossReason reason,
+            String clusterExplanation,
+            Supplier<? extends RuntimeException> failure) {
+        explanation = clusterExplanation;
+        endReason = reason;
+        OpenState current = openState;
         if (current != null) {
             current.lease.expire();
         }
-        // Otherwise a delayed retry would be sent on whatever connection there is then.
+        // Otherwise a delayed retry would be sent on a later connection.
         sender.detached();
         List<AcquireCall> queuedLocally = cache().queues().end();
         cache().evictAll();
         // First, so that an upgrade fails with the loss of its read hold.
         holds.loseAll(reason);
-        List<NumberedRequest> open = sender.unanswered();
-        open.addAll(sender.takeUnsentUrgent());
+        List<NumberedRequest> pendingRequests = sender.unanswered();
+        pendingRequests.addAll(sender.takeUnsentUrgent());
         List<AcquireCall> unsent = acquires.end(failure);
-        open.forEach(request -> fail(request, reason, why, failure));
+        pendingRequests.forEach(request -> fail(request, reason, clusterExplanation, failure));
         for (AcquireCall call : queuedLocally) {
             if (call.isQueued()) {
                 call.fail(failure);
@@ -399,7 +406,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
 
         return new Leftovers(
                 unsent,
-                open.stream()
+                pendingRequests.stream()
                         .filter(ReleaseCall.class::isInstance)
                         .map(ReleaseCall.class::cast)
                         .toList(),
@@ -412,7 +419,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
      * @return the highest request number that it used
      */
     long abandon() {
-        ended = leaseEnd();
+        endReason = leaseEnd();
         sender.detached();
         holds.abandon(leaseEnd(), keeper::holdLost);
         return sender.lastNumber();
@@ -421,18 +428,18 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     private void fail(
             NumberedRequest request,
             LossReason reason,
-            String why,
+            String clusterExplanation,
             Supplier<? extends RuntimeException> failure) {
         if (request instanceof AcquireCall call) {
             call.fail(failure);
         } else if (request instanceof ExtendCall extend) {
             extend.lost(reason);
         } else if (request instanceof CommandCall command) {
-            if (opened == null && reason == LossReason.SESSION_EXPIRED) {
-                // The cluster has refused to open it.
+            if (openState == null && reason == LossReason.SESSION_EXPIRED) {
+                // The cluster has refused to open the session.
                 command.promise().fail(failure);
             } else {
-                command.lost(reason, why);
+                command.lost(reason, clusterExplanation);
             }
         }
     }

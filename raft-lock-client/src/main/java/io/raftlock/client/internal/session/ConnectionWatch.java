@@ -20,7 +20,7 @@ final class ConnectionWatch {
     private final long toleranceNanos;
     private final Supplier<String> failures;
     private Loop.Timer timer = Loop.Timer.NONE;
-    private boolean isInterrupted;
+    private boolean isServiceInterrupted;
     private boolean isProbing;
     private boolean isClosed;
 
@@ -43,22 +43,22 @@ final class ConnectionWatch {
 
     /** Records that no leader serves the client. */
     void interrupted() {
-        if (!isInterrupted && !isClosed) {
-            isInterrupted = true;
-            timer = loop.schedule(this::report, toleranceNanos);
+        if (!isServiceInterrupted && !isClosed) {
+            isServiceInterrupted = true;
+            timer = loop.schedule(this::reportDisconnected, toleranceNanos);
         }
     }
 
     /**
-     * Probes for a leader when a node is connected but there is no session to reveal whether it is
-     * the leader.
+     * Probes for a leader when a node is connected but there is no session to reveal whether the
+     * node is the leader.
      *
-     * @param ask sends a query, and repeats it until a leader responds
+     * @param sendQuery sends a query, and repeats it until a leader responds
      */
-    void askForLeader(Consumer<DescribeCalls.DescribeCall<?>> ask) {
-        if (isInterrupted && !isProbing && !isClosed) {
+    void askForLeader(Consumer<DescribeCalls.DescribeCall<?>> sendQuery) {
+        if (isServiceInterrupted && !isProbing && !isClosed) {
             isProbing = true;
-            ask.accept(DescribeCalls.ping(CallPromise.withCallback(this::leaderAnswered)));
+            sendQuery.accept(DescribeCalls.ping(CallPromise.withCallback(this::leaderAnswered)));
         }
     }
 
@@ -67,7 +67,7 @@ final class ConnectionWatch {
         served();
     }
 
-    private void report() {
+    private void reportDisconnected() {
         if (!events.isDisconnected()) {
             metrics.connected(false);
             events.disconnected("no leader serves this client; tried " + failures.get());
@@ -80,7 +80,7 @@ final class ConnectionWatch {
             return;
         }
         timer.cancel();
-        isInterrupted = false;
+        isServiceInterrupted = false;
         metrics.connected(true);
         if (events.isDisconnected()) {
             events.connected();
@@ -88,11 +88,11 @@ final class ConnectionWatch {
     }
 
     /** Reports that no node is confirming the session, though one may be connected. */
-    void suspect(Duration left) {
+    void suspect(Duration remainingLease) {
         timer.cancel();
-        isInterrupted = true;
-        report();
-        events.suspect(left);
+        isServiceInterrupted = true;
+        reportDisconnected();
+        events.suspect(remainingLease);
     }
 
     /** Reports that a suspect session has been confirmed again. */

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 /** Sends the keep-alives of a session, more often while calls wait for locks. Owned by the loop. */
 final class KeepAlives {
     /**
-     * A session becomes suspect after a third of its TTL, so with fewer keep-alives a late one
-     * would make it suspect.
+     * The normal rate. A session becomes suspect if it goes unconfirmed for a third of its TTL, so
+     * at a lower rate a single late keep-alive would make it suspect.
      */
     private static final int KEEP_ALIVES_PER_TTL = 4;
 
@@ -89,29 +89,32 @@ final class KeepAlives {
 
     /** Sends a keep-alive now, if the session is attached to a connection. */
     void send(ClientSession session) {
-        ask(session, session.nextPending(), kept -> warnIfNeeded(session));
+        sendKeepAlive(session, session.nextPending(), keptAlive -> warnIfNeeded(session));
     }
 
-    /** Asks about everything whose push may have been lost with the last connection. */
+    /**
+     * Asks about all pending acquires, since messages that the leader pushed about them may have
+     * been lost with the previous connection.
+     */
     void catchUp(ClientSession session) {
         List<List<Long>> pages = session.limits().pages(session.allPending());
-        ask(
+        sendKeepAlive(
                 session,
                 pages.get(0),
-                kept -> {
+                keptAlive -> {
                     warnIfNeeded(session);
-                    checkHolds(session, kept);
+                    checkHolds(session, keptAlive);
                 });
-        askAll(session, pages.subList(1, pages.size()));
+        sendPages(session, pages.subList(1, pages.size()));
     }
 
     /**
      * Asks about all holds if the response may be incomplete, since the cluster repeats only its
      * latest forced releases.
      */
-    private void checkHolds(ClientSession session, Response.KeptAlive kept) {
-        if (kept.gone().size() >= InternalLimits.FORCED_RELEASES_KEPT) {
-            askAll(session, session.limits().pages(session.heldNumbers()));
+    private void checkHolds(ClientSession session, Response.KeptAlive keptAlive) {
+        if (keptAlive.gone().size() >= InternalLimits.FORCED_RELEASES_KEPT) {
+            sendPages(session, session.limits().pages(session.heldNumbers()));
         }
     }
 
@@ -120,28 +123,29 @@ final class KeepAlives {
         session.id().ifPresent(id -> longWaits.check(id, session.waitingCalls()));
     }
 
-    private void askAll(ClientSession session, List<List<Long>> pages) {
-        pages.forEach(page -> ask(session, page, kept -> {}));
+    private void sendPages(ClientSession session, List<List<Long>> pages) {
+        pages.forEach(page -> sendKeepAlive(session, page, keptAlive -> {}));
     }
 
-    private void ask(ClientSession session, List<Long> numbers, Consumer<Response.KeptAlive> then) {
+    private void sendKeepAlive(
+            ClientSession session, List<Long> numbers, Consumer<Response.KeptAlive> onKeptAlive) {
         SessionId id = session.id().orElse(null);
         if (id == null || !session.isAttached()) {
             return;
         }
         link.send(
                 new Request.KeepAlive(id, numbers),
-                (response, sent) -> {
-                    answered(session, response, sent);
-                    if (response instanceof Response.KeptAlive kept) {
-                        then.accept(kept);
+                (response, sentNanos) -> {
+                    onResponse(session, response, sentNanos);
+                    if (response instanceof Response.KeptAlive keptAlive) {
+                        onKeptAlive.accept(keptAlive);
                     }
                 });
     }
 
-    private void answered(ClientSession session, Response response, long sentNanos) {
-        if (response instanceof Response.KeptAlive kept) {
-            session.updates().keptAlive(kept, sentNanos);
+    private void onResponse(ClientSession session, Response response, long sentNanos) {
+        if (response instanceof Response.KeptAlive keptAlive) {
+            session.updates().keptAlive(keptAlive, sentNanos);
         } else if (response instanceof Response.Refused refused
                 && refused.code() == ErrorCode.SESSION_EXPIRED) {
             keeper.lost(session, LossReason.SESSION_EXPIRED, refused.message());

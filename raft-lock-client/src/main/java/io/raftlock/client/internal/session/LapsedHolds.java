@@ -45,7 +45,7 @@ final class LapsedHolds {
                 : holds.stream().filter(hold -> call.overlaps(hold.owner(), hold.names())).toList();
     }
 
-    /** Returns the numbers of the oldest ones. */
+    /** Returns the acquire numbers of the oldest lapsed holds. */
     List<Long> numbers(int max) {
         return byNumber.keySet().stream().limit(max).toList();
     }

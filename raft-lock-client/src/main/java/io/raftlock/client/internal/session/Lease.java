@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The period for which the client may trust its session and holds, by this process's clock. Any
- * thread may query it. The first one that finds the lease expired makes that final, so that no
+ * thread may query it. The first thread that finds the lease expired makes that final, so that no
  * thread sees it live again.
  */
 final class Lease {
@@ -19,7 +19,7 @@ final class Lease {
 
     private final long lengthNanos;
     private final long suspectAfterNanos;
-    private final AtomicLong end;
+    private final AtomicLong endNanos;
 
     /**
      * @param ttlNanos how long the cluster keeps the session after it last heard from the client
@@ -28,15 +28,15 @@ final class Lease {
     Lease(long ttlNanos, long sentNanos) {
         lengthNanos = ttlNanos - ttlNanos / DRIFT_DIVISOR - MARGIN_NANOS;
         suspectAfterNanos = ttlNanos / SUSPECT_DIVISOR;
-        end = new AtomicLong(notExpired(sentNanos + lengthNanos));
+        endNanos = new AtomicLong(notExpired(sentNanos + lengthNanos));
     }
 
     boolean isLive(long nowNanos) {
-        for (long current = end.get(); current != EXPIRED; current = end.get()) {
+        for (long current = endNanos.get(); current != EXPIRED; current = endNanos.get()) {
             if (nowNanos - current < 0) {
                 return true;
             }
-            if (end.compareAndSet(current, EXPIRED)) {
+            if (endNanos.compareAndSet(current, EXPIRED)) {
                 return false;
             }
         }
@@ -53,29 +53,33 @@ final class Lease {
             return;
         }
         long wanted = notExpired(sentNanos + lengthNanos);
-        long current = end.get();
-        while (current != EXPIRED && wanted - current > 0 && !end.compareAndSet(current, wanted)) {
-            current = end.get();
+        long current = endNanos.get();
+        while (current != EXPIRED
+                && wanted - current > 0
+                && !endNanos.compareAndSet(current, wanted)) {
+            current = endNanos.get();
         }
     }
 
     void expire() {
-        end.set(EXPIRED);
+        endNanos.set(EXPIRED);
     }
 
-    /** Returns 0 if the lease has expired. */
+    /** Returns the remaining time, or 0 if the lease has expired. */
     long leftNanos(long nowNanos) {
-        long current = end.get();
+        long current = endNanos.get();
         return current == EXPIRED ? 0 : Math.max(0, current - nowNanos);
     }
 
     /**
-     * Returns the time until the session is suspect unless it is confirmed; 0 if it is suspect now.
+     * Returns the time until the session becomes suspect, or 0 if it is suspect now. A session is
+     * <i>suspect</i> once it has gone unconfirmed for a third of its TTL.
      */
     long suspectInNanos(long nowNanos) {
         return Math.max(0, leftNanos(nowNanos) - (lengthNanos - suspectAfterNanos));
     }
 
+    /** Returns the time, adjusted if it happens to equal the {@link #EXPIRED} marker. */
     private static long notExpired(long nanos) {
         return nanos == EXPIRED ? nanos + 1 : nanos;
     }

@@ -16,11 +16,11 @@ final class LeaseWatch {
 
     private final Loop loop;
     private final LeaderLink link;
-    private final ConnectionWatch connection;
+    private final ConnectionWatch connectionWatch;
     private final KeepAlives keepAlives;
     private final Consumer<ClientSession> onExpiry;
     private Loop.Timer timer = Loop.Timer.NONE;
-    private boolean suspect;
+    private boolean isSuspect;
 
     /** When the last confirmation arrived, regardless of when its request was sent. */
     private long confirmedNanos;
@@ -31,65 +31,66 @@ final class LeaseWatch {
     LeaseWatch(
             Loop loop,
             LeaderLink link,
-            ConnectionWatch connection,
+            ConnectionWatch connectionWatch,
             KeepAlives keepAlives,
             Consumer<ClientSession> onExpiry) {
         this.loop = loop;
         this.link = link;
-        this.connection = connection;
+        this.connectionWatch = connectionWatch;
         this.keepAlives = keepAlives;
         this.onExpiry = onExpiry;
     }
 
     void start(ClientSession session) {
-        suspect = false;
+        isSuspect = false;
         confirmedNanos = loop.nanoTime();
         check(session);
     }
 
     void stop() {
         timer.cancel();
-        suspect = false;
+        isSuspect = false;
     }
 
     /** Checks the lease, and schedules another check for when it would become suspect or expire. */
     private void check(ClientSession session) {
-        long nanos = loop.nanoTime();
-        if (!session.isLeaseLive(nanos)) {
+        long nowNanos = loop.nanoTime();
+        if (!session.isLeaseLive(nowNanos)) {
             onExpiry.accept(session);
             return;
         }
-        long untilNext = session.suspectInNanos(nanos);
-        if (untilNext == 0) {
-            suspect(session, nanos);
-            untilNext = Math.min(session.leaseLeftNanos(nanos), keepAlives.periodInQueueNanos());
+        long delayNanos = session.suspectInNanos(nowNanos);
+        if (delayNanos == 0) {
+            handleSuspect(session, nowNanos);
+            delayNanos =
+                    Math.min(session.leaseLeftNanos(nowNanos), keepAlives.periodInQueueNanos());
         }
         timer.cancel();
-        timer = loop.schedule(() -> check(session), untilNext);
+        timer = loop.schedule(() -> check(session), delayNanos);
     }
 
-    private void suspect(ClientSession session, long nanos) {
-        if (!suspect) {
-            suspect = true;
+    private void handleSuspect(ClientSession session, long nowNanos) {
+        if (!isSuspect) {
+            isSuspect = true;
             LOG.warn("session {} is suspect: no node has confirmed it", session);
-            connection.suspect(Duration.ofNanos(session.leaseLeftNanos(nanos)));
+            connectionWatch.suspect(Duration.ofNanos(session.leaseLeftNanos(nowNanos)));
         }
         // A node that confirms late is better than none: leaving it would lose the answers that are
-        // on the way, and the next one has to be found first.
-        if (nanos - confirmedNanos > 2 * keepAlives.periodNanos()) {
+        // on the way, and the next node has to be found first.
+        if (nowNanos - confirmedNanos > 2 * keepAlives.periodNanos()) {
             link.abandon("did not confirm the session");
         }
     }
 
     /** Handles a confirmation of the session, which may have arrived too late. */
     void confirmed(ClientSession session) {
-        long nanos = loop.nanoTime();
-        confirmedNanos = nanos;
-        if (!session.isLeaseLive(nanos)) {
+        long nowNanos = loop.nanoTime();
+        confirmedNanos = nowNanos;
+        if (!session.isLeaseLive(nowNanos)) {
             onExpiry.accept(session);
-        } else if (suspect && session.suspectInNanos(nanos) > 0) {
-            suspect = false;
-            connection.recovered();
+        } else if (isSuspect && session.suspectInNanos(nowNanos) > 0) {
+            isSuspect = false;
+            connectionWatch.recovered();
             check(session);
         }
     }

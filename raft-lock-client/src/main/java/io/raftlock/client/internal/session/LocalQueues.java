@@ -28,10 +28,10 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>While the client does not have a lock, one acquire waits in the cluster on behalf of the whole
  * queue. This proxy belongs to no caller, so the queue keeps its place when callers give up. If the
- * cluster refuses it, each caller asks the cluster itself and gets its own answer.
+ * cluster refuses the proxy, each caller asks the cluster itself and gets its own answer.
  */
 final class LocalQueues {
-    /** Proxies have owner numbers that threads and grants do not reach. */
+    /** The first owner number for proxies, above any that threads and grants will be assigned. */
     private static final long FIRST_PROXY_OWNER = 1L << 52;
 
     /**
@@ -54,7 +54,7 @@ final class LocalQueues {
         @Nullable AcquireCall proxy;
 
         /** Whether the callers are known to wait for a holder, and not just for an answer. */
-        boolean isTaken;
+        boolean isLockHeld;
 
         Queue(AcquireCall first) {
             name = first.name();
@@ -63,8 +63,10 @@ final class LocalQueues {
 
         /** Returns the first caller that still wants the lock, and drops those ahead of it. */
         @Nullable AcquireCall head() {
-            for (Iterator<AcquireCall> each = calls.iterator(); each.hasNext(); each.remove()) {
-                AcquireCall call = each.next();
+            for (Iterator<AcquireCall> iterator = calls.iterator();
+                    iterator.hasNext();
+                    iterator.remove()) {
+                AcquireCall call = iterator.next();
                 if (!call.promise().isSettled()) {
                     return call;
                 }
@@ -93,7 +95,7 @@ final class LocalQueues {
         }
         session.joinLocally(call);
         queue.calls.add(call);
-        if (queue.isTaken) {
+        if (queue.isLockHeld) {
             call.queuedLocally(loop.nanoTime());
         }
         advance(queue.name);
@@ -109,16 +111,16 @@ final class LocalQueues {
     }
 
     /** Whether callers wait to be handed this hold. */
-    boolean isAwaited(Hold granted) {
-        return isProxyHold(granted) && queues.containsKey(granted.name());
+    boolean isAwaited(Hold clusterHold) {
+        return isProxyHold(clusterHold) && queues.containsKey(clusterHold.name());
     }
 
     /**
      * Whether the hold was granted to a proxy. Only then does the cluster know that callers may be
      * queued locally.
      */
-    private static boolean isProxyHold(Hold granted) {
-        return granted.owner() >= FIRST_PROXY_OWNER;
+    private static boolean isProxyHold(Hold clusterHold) {
+        return clusterHold.owner() >= FIRST_PROXY_OWNER;
     }
 
     /** Takes the next step for a lock whose queue, use or tokens have changed. */
@@ -155,10 +157,10 @@ final class LocalQueues {
     }
 
     private void handOff(Queue queue, AcquireCall head, CachedLock lock) {
-        // Set first, so that only the loop begins a use, and each release is reported to it.
+        // Set first, so that only the loop begins a use, and each release is reported to the loop.
         lock.setAwaited(true);
         if (lock.use() != null) {
-            markTaken(queue);
+            markLockHeld(queue);
             return;
         }
         long now = loop.nanoTime();
@@ -197,13 +199,13 @@ final class LocalQueues {
     void queued(AcquireCall call) {
         Queue queue = queues.get(call.name());
         if (queue != null && queue.proxy == call) {
-            markTaken(queue);
+            markLockHeld(queue);
         }
     }
 
-    private void markTaken(Queue queue) {
-        if (!queue.isTaken) {
-            queue.isTaken = true;
+    private void markLockHeld(Queue queue) {
+        if (!queue.isLockHeld) {
+            queue.isLockHeld = true;
             long now = loop.nanoTime();
             List.copyOf(queue.calls).forEach(call -> call.queuedLocally(now));
         }
@@ -239,9 +241,9 @@ final class LocalQueues {
 
     /** Returns the callers that wait. */
     List<AcquireCall> waiting() {
-        List<AcquireCall> waiting = new ArrayList<>();
-        queues.values().forEach(queue -> waiting.addAll(queue.calls));
-        return waiting;
+        List<AcquireCall> waiters = new ArrayList<>();
+        queues.values().forEach(queue -> waiters.addAll(queue.calls));
+        return waiters;
     }
 
     /**
@@ -249,9 +251,9 @@ final class LocalQueues {
      * waiting.
      */
     List<AcquireCall> end() {
-        List<AcquireCall> waiting = waiting();
+        List<AcquireCall> waiters = waiting();
         List.copyOf(queues.keySet()).forEach(this::remove);
-        return waiting;
+        return waiters;
     }
 
     /** Drops all queues after an internal failure, which also fails their calls. */

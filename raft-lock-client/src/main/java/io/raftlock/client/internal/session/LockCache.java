@@ -42,7 +42,7 @@ public final class LockCache implements CachedLock.Owner {
     private final Map<Long, CachedLock> byNumber = new LinkedHashMap<>();
 
     /** Calls that wait for the next tokens of their locks. */
-    private final Set<AcquireCall> waiting = new LinkedHashSet<>();
+    private final Set<AcquireCall> tokenWaiters = new LinkedHashSet<>();
 
     LockCache(Loop loop, ClientSession session, SessionHolds holds, RequestSender sender) {
         this.loop = loop;
@@ -66,15 +66,15 @@ public final class LockCache implements CachedLock.Owner {
     }
 
     /** Adds a lock that the cluster has granted, and returns the hold for the call. */
-    Hold add(AcquireCall call, Hold granted, Response.Grant grant) {
-        evict(granted.name());
+    Hold add(AcquireCall call, Hold clusterHold, Response.Grant grant) {
+        evict(clusterHold.name());
         CachedLock lock =
-                new CachedLock(this, granted, new SpareTokens(grant), loop, call.metrics());
+                new CachedLock(this, clusterHold, new SpareTokens(grant), loop, call.metrics());
         Hold use = lock.firstUse(call.spec());
-        byNumber.put(granted.number(), lock);
-        byName.put(granted.name(), lock);
+        byNumber.put(clusterHold.number(), lock);
+        byName.put(clusterHold.name(), lock);
         if (grant.spareTokens() <= 0) {
-            evict(granted.number());
+            evict(clusterHold.number());
         } else if (byNumber.size() > session.limits().cachedLocks()) {
             evict(byNumber.keySet().iterator().next());
         }
@@ -82,8 +82,9 @@ public final class LockCache implements CachedLock.Owner {
     }
 
     /**
-     * Returns a hold from the cache, or null. Nothing is granted while the session is suspect: like
-     * a grant from the cluster, a hold must begin with most of the lease remaining. Any thread.
+     * Returns a hold from the cache, or null. Nothing is granted while the session is {@linkplain
+     * Lease#suspectInNanos suspect}: like a grant from the cluster, a hold must begin with most of
+     * the lease remaining. Any thread.
      */
     public @Nullable Hold take(AcquireCall call) {
         CachedLock lock = byName.get(call.name());
@@ -126,7 +127,7 @@ public final class LockCache implements CachedLock.Owner {
         }
         if (session.isAttached() && lock.lacksOnlyTokens(call.spec(), loop.nanoTime())) {
             call.join(session);
-            waiting.add(call);
+            tokenWaiters.add(call);
             return true;
         }
         if (!call.mayQueue() && lock.isBusy()) {
@@ -151,38 +152,40 @@ public final class LockCache implements CachedLock.Owner {
     }
 
     /**
-     * Handles a recall on behalf of a waiting client. The lock stays for a few more hand-offs if
-     * callers are queued locally, and is evicted otherwise.
+     * Handles the cluster's request to return a lock that another client is waiting for. The lock
+     * stays for a few more hand-offs if callers are queued locally, and is evicted otherwise.
      *
      * @return the hold that is using the lock, or null
      */
     @Nullable Hold recall(long number, long sinceNanos) {
         CachedLock lock = byNumber.get(number);
         if (lock == null || !queues.isAwaited(lock.granted())) {
-            return holds.uncached(number);
+            return holds.evictAndGet(number);
         }
         lock.recall(sinceNanos);
         queues.advance(lock.granted().name());
-        return byNumber.containsKey(number) ? lock.use() : holds.uncached(number);
+        return byNumber.containsKey(number) ? lock.use() : holds.evictAndGet(number);
     }
 
-    /** Handles the answer to a renewal. Without new tokens, the lock is evicted. */
-    void renewed(Hold granted, Response answer) {
-        CachedLock lock = byNumber.get(granted.number());
+    /**
+     * Handles the response to a request for more tokens. Without new tokens, the lock is evicted.
+     */
+    void renewed(Hold clusterHold, Response answer) {
+        CachedLock lock = byNumber.get(clusterHold.number());
         if (lock != null
                 && answer instanceof Response.Granted range
                 && lock.renewed(range.grant())) {
-            resume(granted.name());
+            resumeWaiters(clusterHold.name());
         } else {
-            evict(granted.number());
+            evict(clusterHold.number());
         }
     }
 
-    private void resume(LockName name) {
+    private void resumeWaiters(LockName name) {
         queues.advance(name);
         List<AcquireCall> calls =
-                waiting.stream().filter(call -> call.name().equals(name)).toList();
-        calls.forEach(waiting::remove);
+                tokenWaiters.stream().filter(call -> call.name().equals(name)).toList();
+        calls.forEach(tokenWaiters::remove);
         for (AcquireCall call : calls) {
             if (!serve(call)) {
                 session.acquire(call);
@@ -210,10 +213,13 @@ public final class LockCache implements CachedLock.Owner {
         } else {
             holds.add(use);
         }
-        resume(lock.granted().name());
+        resumeWaiters(lock.granted().name());
     }
 
-    /** Empties the cache without releasing anything. Its uses become ordinary holds. */
+    /**
+     * Empties the cache without releasing anything. The current uses of its locks become ordinary
+     * holds.
+     */
     void abandon() {
         queues.abandon();
         for (Iterator<CachedLock> locks = byNumber.values().iterator();
@@ -237,12 +243,12 @@ public final class LockCache implements CachedLock.Owner {
     }
 
     List<AcquireCall> waiting() {
-        return List.copyOf(waiting);
+        return List.copyOf(tokenWaiters);
     }
 
     /** Removes the call if it is waiting. */
     void giveUp(AcquireCall call) {
-        waiting.remove(call);
+        tokenWaiters.remove(call);
         queues.giveUp(call);
     }
 }

@@ -49,14 +49,14 @@ final class LongWaits {
      */
     void check(SessionId session, List<AcquireCall> calls) {
         long now = loop.nanoTime();
-        Set<LockName> asked = new HashSet<>();
+        Set<LockName> queriedLocks = new HashSet<>();
         for (AcquireCall call : calls) {
             if (call.isLongWait(now, thresholdNanos)
-                    && (asked.size() < MAX_WARNINGS || asked.contains(call.name()))) {
+                    && (queriedLocks.size() < MAX_WARNINGS || queriedLocks.contains(call.name()))) {
                 call.markWarned();
-                if (asked.add(call.name())) {
-                    long ahead = calls.stream().filter(call::isBehind).count();
-                    new LongWait(call, ahead, session).askForDetails();
+                if (queriedLocks.add(call.name())) {
+                    long localCallsAhead = calls.stream().filter(call::isBehind).count();
+                    new LongWait(call, localCallsAhead, session).askForDetails();
                 }
             }
         }
@@ -65,20 +65,20 @@ final class LongWaits {
     /** A long wait whose warning has yet to be logged. */
     private final class LongWait {
         private final AcquireCall call;
-        private final long ownAhead;
+        private final long localCallsAhead;
         private final SessionId session;
 
         private final CallPromise<Optional<LockDetails>> details =
-                CallPromise.withCallback(() -> answered(this::detailsKnown));
+                CallPromise.withCallback(() -> runLogged(this::onDetails));
         private final CallPromise<Optional<LockInfo>> holder =
-                CallPromise.withCallback(() -> answered(this::holderKnown));
+                CallPromise.withCallback(() -> runLogged(this::onHolder));
 
         /**
-         * @param ownAhead how many calls of this client wait for the lock and came earlier
+         * @param localCallsAhead how many calls of this client wait for the lock and came earlier
          */
-        LongWait(AcquireCall call, long ownAhead, SessionId session) {
+        LongWait(AcquireCall call, long localCallsAhead, SessionId session) {
             this.call = call;
-            this.ownAhead = ownAhead;
+            this.localCallsAhead = localCallsAhead;
             this.session = session;
         }
 
@@ -86,7 +86,7 @@ final class LongWaits {
             describeCalls.start(DescribeCalls.details(call.name(), details));
         }
 
-        private void answered(Runnable step) {
+        private void runLogged(Runnable step) {
             try {
                 step.run();
             } catch (RuntimeException failure) {
@@ -94,27 +94,32 @@ final class LongWaits {
             }
         }
 
-        private void detailsKnown() {
+        private void onDetails() {
             try {
                 details.get()
-                        .ifPresent(lock -> warn(describePosition(lock) + "; " + holders(lock)));
+                        .ifPresent(
+                                lock ->
+                                        warn(
+                                                describePosition(lock)
+                                                        + "; "
+                                                        + describeHolders(lock)));
             } catch (LockRefusedException tooOld) {
                 describeCalls.start(DescribeCalls.holder(call.name(), holder));
             }
         }
 
-        private void holderKnown() {
-            holder.get().ifPresent(lock -> warn("; held by " + client(lock)));
+        private void onHolder() {
+            holder.get().ifPresent(lock -> warn("; held by " + describeClient(lock)));
         }
 
-        private void warn(String why) {
+        private void warn(String suffix) {
             if (!call.promise().isSettled()) {
-                long waited = loop.nanoTime() - call.queuedNanos();
+                long waitedNanos = loop.nanoTime() - call.queuedNanos();
                 LOG.warn(
                         "still waiting for the lock \"{}\" after {} s{}",
                         OneLine.of(call.name().toString()),
-                        TimeUnit.NANOSECONDS.toSeconds(waited),
-                        OneLine.of(why));
+                        TimeUnit.NANOSECONDS.toSeconds(waitedNanos),
+                        OneLine.of(suffix));
             }
         }
 
@@ -126,14 +131,20 @@ final class LongWaits {
                 return ", in this client's local queue";
             }
             return IntStream.range(0, lock.waiters().size())
-                    .filter(at -> lock.waiters().get(at).session().equals(Optional.of(session)))
-                    .skip(ownAhead)
-                    .mapToObj(at -> ", at place %d of %d".formatted(at + 1, lock.waiterCount()))
+                    .filter(
+                            index ->
+                                    lock.waiters()
+                                            .get(index)
+                                            .session()
+                                            .equals(Optional.of(session)))
+                    .skip(localCallsAhead)
+                    .mapToObj(
+                            index -> ", at place %d of %d".formatted(index + 1, lock.waiterCount()))
                     .findFirst()
                     .orElse(", as one of " + lock.waiterCount());
         }
 
-        private String holders(LockDetails lock) {
+        private String describeHolders(LockDetails lock) {
             if (lock.holders().isEmpty()) {
                 return "nobody holds it";
             }
@@ -144,26 +155,33 @@ final class LongWaits {
                     lock.holderCount() == 1
                             ? ""
                             : ", and by %d more".formatted(lock.holderCount() - 1);
-            return "held" + time + " by " + client(first) + others;
+            return "held" + time + " by " + describeClient(first) + others;
         }
 
-        private String client(LockUser user) {
+        private String describeClient(LockUser user) {
             return user.session()
-                    .map(of -> client(of, user.clientName(), user.clientHost(), user.clientPid()))
+                    .map(
+                            holderSession ->
+                                    describeClient(
+                                            holderSession,
+                                            user.clientName(),
+                                            user.clientHost(),
+                                            user.clientPid()))
                     .orElse("nobody: its minHold is not over, or it was detached");
         }
 
-        private String client(LockInfo lock) {
-            return client(lock.session(), lock.clientName(), lock.clientHost(), lock.clientPid());
+        private String describeClient(LockInfo lock) {
+            return describeClient(
+                    lock.session(), lock.clientName(), lock.clientHost(), lock.clientPid());
         }
 
-        private String client(SessionId of, String name, String host, long pid) {
+        private String describeClient(SessionId holderSession, String name, String host, long pid) {
             return "%s on %s, pid %d%s"
                     .formatted(
                             name.isEmpty() ? "a client" : "\"" + name + "\"",
                             host,
                             pid,
-                            of.equals(session) ? " (this client)" : "");
+                            holderSession.equals(session) ? " (this client)" : "");
         }
     }
 }

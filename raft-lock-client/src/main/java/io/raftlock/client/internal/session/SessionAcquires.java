@@ -28,13 +28,14 @@ import java.util.function.Supplier;
 /** The acquires of a session, until each holds its lock or has ended. Owned by the loop. */
 final class SessionAcquires {
     /**
-     * An acquire may be refused as ALREADY_HELD while the owner's previous one is being cancelled
-     * or released, and even shortly after the answer to that.
+     * The limit on resubmitting an acquire under a new number. An acquire may be refused as
+     * ALREADY_HELD while the owner's previous one is being cancelled or released, and even shortly
+     * after the cancel or release is confirmed.
      */
     private static final int MAX_RESUBMISSIONS = 10;
 
     /** The refusals that an acquire can get by overtaking a release. */
-    private static final Set<ErrorCode> CAUSED_BY_HOLDS =
+    private static final Set<ErrorCode> OVERTAKING_REFUSALS =
             EnumSet.of(
                     ErrorCode.NOT_AVAILABLE,
                     ErrorCode.ALREADY_HELD,
@@ -52,7 +53,7 @@ final class SessionAcquires {
     private final Upgrades upgrades = new Upgrades();
 
     /** Acquires without a number, which wait for a pause to end or for earlier releases. */
-    private final Set<AcquireCall> delayed = new LinkedHashSet<>();
+    private final Set<AcquireCall> delayedCalls = new LinkedHashSet<>();
 
     SessionAcquires(
             ClientSession session,
@@ -75,54 +76,55 @@ final class SessionAcquires {
         if (failIfReadHoldEnded(call)) {
             return;
         }
-        for (Hold lapsed : holds.lapsed().blocking(call)) {
+        for (Hold lapsedHold : holds.lapsed().blocking(call)) {
             // The last user of a cached lock may be another owner, which is given time to stop.
-            if (lapsed.cached() == null) {
-                release(lapsed);
+            if (lapsedHold.cached() == null) {
+                release(lapsedHold);
             }
         }
         sendBehindReleases(call);
     }
 
     /**
-     * Sends the acquire right behind any async releases, so that they can share a log entry. It
-     * overtakes a release that has to be resent, so overtaking must be harmless.
+     * Sends the acquire right behind any async releases, so that they can share a log entry. If a
+     * release has to be resent, the acquire overtakes it, so overtaking must be harmless.
      */
     private void sendBehindReleases(AcquireCall call) {
         boolean releasesAnotherLock = false;
-        for (Hold released : asyncReleases.of(call.owner())) {
-            if (!call.overlaps(released.owner(), released.names())) {
+        for (Hold releasedHold : asyncReleases.of(call.owner())) {
+            if (!call.overlaps(releasedHold.owner(), releasedHold.names())) {
                 releasesAnotherLock = true;
-            } else if (!released.mode().equals(call.lock().mode())) {
-                // As an upgrade or a downgrade, it would bypass the queue.
+            } else if (!releasedHold.mode().equals(call.lock().mode())) {
+                // As an upgrade or a downgrade, the acquire would bypass the queue.
                 sendAfterReleases(call);
                 return;
             }
         }
-        // An owner that waits while it seems to hold a lock can close a cycle that does not exist,
-        // and the cluster may refuse another client for it.
+        // An owner that waits while it seems to hold a lock can look like part of a deadlock, which
+        // the cluster may resolve by refusing another client.
         call.follow(asyncReleases.latest(), releasesAnotherLock && !call.isTry());
         sender.submit(call);
     }
 
     private void sendAfterReleases(AcquireCall call) {
         call.follow(0, false);
-        delayed.add(call);
+        delayedCalls.add(call);
         asyncReleases.afterOutstanding(call, () -> sendDelayed(call));
     }
 
     private void sendDelayed(AcquireCall call) {
-        if (delayed.remove(call)) {
+        if (delayedCalls.remove(call)) {
             sender.submit(call);
         }
     }
 
     /**
-     * Releases a lapsed hold whose owner is acquiring again, and so has stopped working under it.
-     * Otherwise the cluster would refuse the acquire, or treat it as an upgrade.
+     * Releases a {@linkplain LapsedHolds lapsed} hold whose owner is acquiring again, and so has
+     * stopped working under it. Otherwise the cluster would refuse the acquire, or treat it as an
+     * upgrade.
      */
-    private void release(Hold lapsed) {
-        session.release(ReleaseCall.unawaited(lapsed));
+    private void release(Hold lapsedHold) {
+        session.release(ReleaseCall.unawaited(lapsedHold));
     }
 
     /** Fails any pending upgrade of a hold that was lost or released. */
@@ -147,15 +149,15 @@ final class SessionAcquires {
         return true;
     }
 
-    private static LossReason lossReasonOf(Hold ended) {
-        return Objects.requireNonNullElse(ended.lossReason(), LossReason.NO_LONGER_HELD);
+    private static LossReason lossReasonOf(Hold hold) {
+        return Objects.requireNonNullElse(hold.lossReason(), LossReason.NO_LONGER_HELD);
     }
 
     /** Cancels an acquire whose caller has given up, and releases anything that it is granted. */
     void giveUp(AcquireCall call) {
         if (!call.wasSent()) {
             sender.withdraw(call);
-            delayed.remove(call);
+            delayedCalls.remove(call);
             asyncReleases.giveUp(call);
             holds.cache().giveUp(call);
         } else {
@@ -190,12 +192,12 @@ final class SessionAcquires {
     /** Returns the acquires that are waiting for a lock or for the cluster. */
     List<AcquireCall> waiting() {
         // Locally queued calls come before their proxies, which end when the last call gives up.
-        List<AcquireCall> waiting = holds.cache().queues().waiting();
-        waiting.addAll(sender.acquires());
-        waiting.addAll(queue.calls());
-        waiting.addAll(delayed);
-        waiting.addAll(holds.cache().waiting());
-        return waiting;
+        List<AcquireCall> calls = holds.cache().queues().waiting();
+        calls.addAll(sender.acquires());
+        calls.addAll(queue.calls());
+        calls.addAll(delayedCalls);
+        calls.addAll(holds.cache().waiting());
+        return calls;
     }
 
     /** Handles the response that the acquire was queued. */
@@ -222,17 +224,17 @@ final class SessionAcquires {
             giveUp(call);
             return;
         }
-        Hold granted = holds.create(call, grant);
-        LossReason reason = granted.lossReason();
+        Hold clusterHold = holds.create(call, grant);
+        LossReason reason = clusterHold.lossReason();
         if (reason != null) {
-            lost(call, reason);
+            settleAsLost(call, reason);
             giveUp(call);
             return;
         }
-        Hold hold = holds.add(call, granted, grant);
-        AcquireCall.EarlyRecall early = call.earlyRecall();
-        if (early != null) {
-            holds.recalled(early.recall(), early.sinceNanos());
+        Hold hold = holds.add(call, clusterHold, grant);
+        AcquireCall.EarlyRecall earlyRecall = call.earlyRecall();
+        if (earlyRecall != null) {
+            holds.recalled(earlyRecall.recall(), earlyRecall.sinceNanos());
         }
         if (call.complete(Optional.of(hold))) {
             upgrades.granted(call, hold);
@@ -251,8 +253,8 @@ final class SessionAcquires {
     void refused(AcquireCall call, Response.Refused refused) {
         ErrorCode code = refused.code();
         if (call.triesFirst()
-                || (CAUSED_BY_HOLDS.contains(code) && mayHaveOvertakenRelease(call))) {
-            if (restart(call)) {
+                || (OVERTAKING_REFUSALS.contains(code) && mayHaveOvertakenRelease(call))) {
+            if (prepareResubmission(call)) {
                 sendAfterReleases(call);
             }
             return;
@@ -300,8 +302,8 @@ final class SessionAcquires {
                     .anyMatch(other -> other.isTakeUp() && other.name().equals(call.name()));
         }
         if (code == ErrorCode.NOT_HOLDER) {
-            // The cluster treated it as the upgrade of a read hold that had already ended in the
-            // client.
+            // The cluster treated the acquire as the upgrade of a read hold that had already ended
+            // in the client.
             return call.readHold() == null && mayResubmit(call);
         }
         return code == ErrorCode.UPGRADE_NOT_ALLOWED && hasPendingCancelOrRelease(call);
@@ -323,8 +325,8 @@ final class SessionAcquires {
      * owner's previous one has to arrive first.
      */
     private void resubmit(AcquireCall call) {
-        if (restart(call)) {
-            delayed.add(call);
+        if (prepareResubmission(call)) {
+            delayedCalls.add(call);
             Loop.Timer unused =
                     loop.schedule(() -> sendDelayed(call), sender.retryPauseNanos(call));
         }
@@ -334,7 +336,7 @@ final class SessionAcquires {
      * Ends the acquire under its current number, and prepares it for resubmission. Returns false if
      * the call is already settled.
      */
-    private boolean restart(AcquireCall call) {
+    private boolean prepareResubmission(AcquireCall call) {
         ended(call);
         if (call.promise().isSettled()) {
             return false;
@@ -345,7 +347,7 @@ final class SessionAcquires {
     }
 
     /** Settles a call whose hold ended before the caller received it. */
-    private static void lost(AcquireCall call, LossReason reason) {
+    private static void settleAsLost(AcquireCall call, LossReason reason) {
         if (call.isTry()) {
             call.complete(Optional.empty());
         } else {
@@ -367,7 +369,9 @@ final class SessionAcquires {
     /** Returns the acquire with this number if it waits, or null. */
     @Nullable AcquireCall find(long number) {
         AcquireCall call = queue.find(number);
-        return call == null && sender.find(number) instanceof AcquireCall asked ? asked : call;
+        return call == null && sender.find(number) instanceof AcquireCall callInFlight
+                ? callInFlight
+                : call;
     }
 
     /** Ends a queued acquire that the cluster no longer has as a waiter or a holder. */
@@ -375,7 +379,7 @@ final class SessionAcquires {
         AcquireCall call = queue.find(number);
         if (call != null) {
             ended(call);
-            lost(call, reason);
+            settleAsLost(call, reason);
         }
     }
 
@@ -410,8 +414,8 @@ final class SessionAcquires {
     List<AcquireCall> end(Supplier<? extends RuntimeException> failure) {
         queue.calls().forEach(call -> call.fail(failure));
         List<AcquireCall> unsent = sender.takeUnsentAcquires();
-        unsent.addAll(delayed);
-        delayed.clear();
+        unsent.addAll(delayedCalls);
+        delayedCalls.clear();
         return unsent;
     }
 }

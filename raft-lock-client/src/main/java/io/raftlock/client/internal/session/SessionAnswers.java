@@ -40,16 +40,16 @@ final class SessionAnswers {
             return;
         }
         if (response instanceof Response.Refused refused) {
-            refused(request, refused);
-        } else if (confirms(response)) {
+            onRefusal(request, refused);
+        } else if (confirmsSession(response)) {
             session.confirm(sentNanos);
-            completed(request, response, sentNanos);
+            onSuccess(request, response, sentNanos);
         } else {
             sender.retry(request);
         }
     }
 
-    private static boolean confirms(Response response) {
+    private static boolean confirmsSession(Response response) {
         return response instanceof Response.Granted
                 || response instanceof Response.Queued
                 || response instanceof Response.Released
@@ -58,7 +58,7 @@ final class SessionAnswers {
                 || response instanceof Response.Cancelled;
     }
 
-    private void completed(NumberedRequest request, Response response, long sentNanos) {
+    private void onSuccess(NumberedRequest request, Response response, long sentNanos) {
         if (session.ended() != null || request.isAnswered()) {
             return;
         }
@@ -79,16 +79,16 @@ final class SessionAnswers {
         } else if (request instanceof ExtendCall extend
                 && response instanceof Response.Granted granted) {
             sender.settle(extend);
-            extended(extend, granted, sentNanos);
+            onExtended(extend, granted, sentNanos);
         }
     }
 
-    private void extended(ExtendCall extend, Response.Granted granted, long sentNanos) {
+    private void onExtended(ExtendCall extend, Response.Granted granted, long sentNanos) {
         holds.sampleClock(extend, granted, sentNanos);
         if (holds.extend(extend, granted)) {
             extend.promise().complete(extend.hold());
         } else {
-            endedDuring(extend);
+            failExtension(extend);
         }
     }
 
@@ -96,10 +96,10 @@ final class SessionAnswers {
      * Fails an extension whose hold ended before the response arrived. A lost hold is also
      * released, since the cluster may have the later of the two deadlines.
      */
-    private void endedDuring(ExtendCall extend) {
-        LossReason lost = extend.hold().lossReason();
-        extend.lost(lost == null ? LossReason.NO_LONGER_HELD : lost);
-        if (lost != null) {
+    private void failExtension(ExtendCall extend) {
+        LossReason lossReason = extend.hold().lossReason();
+        extend.lost(lossReason == null ? LossReason.NO_LONGER_HELD : lossReason);
+        if (lossReason != null) {
             session.release(ReleaseCall.unawaited(extend.hold()));
         }
     }
@@ -114,7 +114,7 @@ final class SessionAnswers {
         }
     }
 
-    private void refused(NumberedRequest request, Response.Refused refused) {
+    private void onRefusal(NumberedRequest request, Response.Refused refused) {
         ErrorCode code = refused.code();
         if (request.isAnswered()) {
             return;
@@ -160,7 +160,7 @@ final class SessionAnswers {
             session.holdEnded(extend.hold().number(), LossReason.NO_LONGER_HELD);
             extend.lost(LossReason.NO_LONGER_HELD);
         } else if (!extend.refused(refused)) {
-            endedDuring(extend);
+            failExtension(extend);
         }
     }
 }

@@ -35,7 +35,7 @@ final class SessionCloser {
     private final Backoff backoff;
 
     /** The sessions to close, each mapped to whether its lease ran out. */
-    private final Map<ClientSession, Boolean> waiting = new LinkedHashMap<>();
+    private final Map<ClientSession, Boolean> sessionsToClose = new LinkedHashMap<>();
 
     /**
      * The releases that were in flight when the client was closed. Closing the session frees their
@@ -54,10 +54,10 @@ final class SessionCloser {
 
     /** Closes the session now, or as soon as there is a connection. */
     void close(ClientSession session, boolean hasLeaseRunOut) {
-        if (session.id().isEmpty() || waiting.size() == MAX_WAITING) {
+        if (session.id().isEmpty() || sessionsToClose.size() == MAX_WAITING) {
             return;
         }
-        waiting.put(session, hasLeaseRunOut);
+        sessionsToClose.put(session, hasLeaseRunOut);
         if (link.isUp()) {
             send(session);
         } else {
@@ -69,8 +69,8 @@ final class SessionCloser {
      * Completes the releases and runs the task once all sessions are closed. Called when the client
      * is closed.
      */
-    void finish(List<ReleaseCall> unanswered, Runnable afterwards) {
-        for (ReleaseCall release : unanswered) {
+    void finish(List<ReleaseCall> unansweredReleases, Runnable afterwards) {
+        for (ReleaseCall release : unansweredReleases) {
             if (release.isDetach()) {
                 // The end of the session frees the lock, unless the detach has arrived first.
                 release.lost(LossReason.CLIENT_CLOSED);
@@ -90,7 +90,7 @@ final class SessionCloser {
     }
 
     private void checkDone() {
-        if (whenDone != null && waiting.isEmpty()) {
+        if (whenDone != null && sessionsToClose.isEmpty()) {
             releases.forEach(release -> release.promise().complete(release.hold()));
             releases.clear();
             whenDone.run();
@@ -98,30 +98,32 @@ final class SessionCloser {
     }
 
     void linkUp() {
-        waiting.keySet().forEach(this::send);
+        sessionsToClose.keySet().forEach(this::send);
     }
 
     private void send(ClientSession session) {
         Request.CloseSession close =
                 new Request.CloseSession(session.id().orElseThrow(), session.secret());
         link.send(
-                waiting.getOrDefault(session, false) ? new Request.GiveUpSession(close) : close,
-                (response, sent) -> answered(session, response));
+                sessionsToClose.getOrDefault(session, false)
+                        ? new Request.GiveUpSession(close)
+                        : close,
+                (response, sentNanos) -> onResponse(session, response));
     }
 
-    private void answered(ClientSession session, Response response) {
+    private void onResponse(ClientSession session, Response response) {
         if (response instanceof Response.SessionClosed
                 || (response instanceof Response.Refused refused
                         && refused.code() != ErrorCode.BUSY)) {
             backoff.reset();
-            waiting.remove(session);
+            sessionsToClose.remove(session);
             checkDone();
             return;
         }
         Loop.Timer unused =
                 loop.schedule(
                         () -> {
-                            if (waiting.containsKey(session) && link.isUp()) {
+                            if (sessionsToClose.containsKey(session) && link.isUp()) {
                                 send(session);
                             }
                         },

@@ -24,7 +24,7 @@ public final class SessionEvents {
      * The maximum number of events queued for a blocked listener. The loss of a session is never
      * dropped.
      */
-    private static final int MAX_WAITING = 1_000;
+    private static final int MAX_QUEUED_EVENTS = 1_000;
 
     private final Callbacks callbacks;
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
@@ -43,7 +43,7 @@ public final class SessionEvents {
 
     /** Removes a listener. Any thread. */
     public void remove(SessionListener listener) {
-        subscriptions.removeIf(each -> each.listener == listener);
+        subscriptions.removeIf(subscription -> subscription.listener == listener);
     }
 
     /**
@@ -52,7 +52,8 @@ public final class SessionEvents {
     void disconnected(String reason) {
         isDisconnected = true;
         subscriptions.forEach(
-                each -> each.enqueue(listener -> listener.onDisconnected(reason), false));
+                subscription ->
+                        subscription.enqueue(listener -> listener.onDisconnected(reason), false));
     }
 
     /** Whether the listeners were last told that no leader serves the client. */
@@ -62,25 +63,31 @@ public final class SessionEvents {
 
     void connected() {
         isDisconnected = false;
-        subscriptions.forEach(each -> each.enqueue(SessionListener::onConnected, false));
+        subscriptions.forEach(
+                subscription -> subscription.enqueue(SessionListener::onConnected, false));
     }
 
-    void suspect(Duration left) {
-        subscriptions.forEach(each -> each.enqueue(listener -> listener.onSuspect(left), false));
+    void suspect(Duration remainingLease) {
+        subscriptions.forEach(
+                subscription ->
+                        subscription.enqueue(
+                                listener -> listener.onSuspect(remainingLease), false));
     }
 
     void recovered() {
-        subscriptions.forEach(each -> each.enqueue(SessionListener::onRecovered, false));
+        subscriptions.forEach(
+                subscription -> subscription.enqueue(SessionListener::onRecovered, false));
     }
 
     void lost(LossReason reason) {
-        subscriptions.forEach(each -> each.enqueue(listener -> listener.onLost(reason), true));
+        subscriptions.forEach(
+                subscription -> subscription.enqueue(listener -> listener.onLost(reason), true));
     }
 
     void lostBeforeRelease(String lockName, LossReason reason) {
         subscriptions.forEach(
-                each ->
-                        each.enqueue(
+                subscription ->
+                        subscription.enqueue(
                                 listener -> listener.onLostBeforeRelease(lockName, reason), false));
     }
 
@@ -94,7 +101,7 @@ public final class SessionEvents {
         }
 
         void enqueue(Consumer<SessionListener> event, boolean isEssential) {
-            if (!isEssential && events.size() >= MAX_WAITING) {
+            if (!isEssential && events.size() >= MAX_QUEUED_EVENTS) {
                 LOG.warn("a session listener is blocked and has missed an event");
                 return;
             }

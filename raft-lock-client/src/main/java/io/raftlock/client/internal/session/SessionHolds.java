@@ -35,7 +35,7 @@ final class SessionHolds {
     private final RequestSender sender;
     private final LockCache cache;
     private final LocalDeadlines deadlines = new LocalDeadlines();
-    private final LapsedHolds lapsed = new LapsedHolds();
+    private final LapsedHolds lapsedHolds = new LapsedHolds();
 
     /** The holds that are not cached, keyed by acquire number. */
     private final Map<Long, Hold> holds = new HashMap<>();
@@ -68,7 +68,10 @@ final class SessionHolds {
         deadlines.sample(sentNanos, clockMillis);
     }
 
-    /** Detects a clock jump from a cluster time of any age, such as that of a push. */
+    /**
+     * Checks a reported cluster time for a clock jump. The time may be of any age, as in a pushed
+     * message.
+     */
     void checkClock(long clockMillis) {
         deadlines.reached(clockMillis, loop.nanoTime());
     }
@@ -107,22 +110,22 @@ final class SessionHolds {
     /** Removes and returns a hold; null if there is none with this number. */
     @Nullable Hold remove(long number) {
         cache.evict(number);
-        lapsed.remove(number);
+        lapsedHolds.remove(number);
         return holds.remove(number);
     }
 
     /** Ends a hold that has expired by this client's clock. */
     void lapse(Hold hold, LossReason reason) {
-        Hold ended = uncached(hold.number());
-        if (ended != null) {
-            holds.remove(ended.number());
-            lapsed.add(ended);
-            lose(ended, reason);
+        Hold expiredHold = evictAndGet(hold.number());
+        if (expiredHold != null) {
+            holds.remove(expiredHold.number());
+            lapsedHolds.add(expiredHold);
+            lose(expiredHold, reason);
         }
     }
 
     LapsedHolds lapsed() {
-        return lapsed;
+        return lapsedHolds;
     }
 
     /** Whether the call's owner holds one of its locks in the same mode. */
@@ -135,7 +138,7 @@ final class SessionHolds {
     /**
      * Evicts the acquire's lock from the cache, and returns its hold, or null if no owner has one.
      */
-    @Nullable Hold uncached(long number) {
+    @Nullable Hold evictAndGet(long number) {
         cache.evict(number);
         return holds.get(number);
     }
@@ -148,7 +151,7 @@ final class SessionHolds {
     void recalled(Response.Recall recall, long sinceNanos) {
         Hold hold =
                 recall.graceMillis() > 0
-                        ? uncached(recall.number())
+                        ? evictAndGet(recall.number())
                         : cache.recall(recall.number(), sinceNanos);
         if (hold == null) {
             return;
@@ -187,7 +190,7 @@ final class SessionHolds {
     }
 
     /** Whether the session has an uncached hold on the lock. */
-    boolean include(LockName name) {
+    boolean holdsLock(LockName name) {
         return holds.values().stream().anyMatch(hold -> hold.names().contains(name));
     }
 
@@ -219,12 +222,12 @@ final class SessionHolds {
         holds.clear();
     }
 
-    /** See {@link ClientSession#abandon}. */
-    void abandon(LossReason reason, Consumer<Hold> lost) {
+    /** Ends all holds as lost after an internal failure of the client, without sending anything. */
+    void abandon(LossReason reason, Consumer<Hold> onLost) {
         cache.abandon();
         for (Hold hold : holds.values()) {
             hold.lose(reason, callbacks);
-            lost.accept(hold);
+            onLost.accept(hold);
         }
         holds.clear();
     }

@@ -42,7 +42,7 @@ public final class SessionKeeper
     private final LeaderLink link;
     private final SessionEvents events;
     private final AsyncReleases asyncReleases;
-    private final ConnectionWatch connection;
+    private final ConnectionWatch connectionWatch;
     private final SessionOpener opener;
     private final SessionCloser closer;
     private final DescribeCalls describeCalls;
@@ -55,21 +55,27 @@ public final class SessionKeeper
     /** The highest request number of all earlier sessions. */
     private long usedNumbers;
 
-    /** The session whose end is being handled, which a failure may interrupt. */
-    private @Nullable ClientSession ending;
+    /**
+     * The session that is being ended, kept for {@link #restart} in case an internal failure
+     * interrupts the work.
+     */
+    private @Nullable ClientSession endingSession;
 
     /** The router of acquires, which needs to know whether the cluster is available. */
     public interface Owner {
-        /** The client needs a leader and has none. May be called repeatedly. */
+        /** Called when the client needs a leader and has none. May be called repeatedly. */
         void unserved();
 
-        /** A leader serves the client, or the client needs none. */
+        /** Called when a leader serves the client, or the client needs none. */
         void served();
 
-        /** A hold was lost, which its owner may not have noticed yet. */
+        /** Called when a hold is lost, which its owner may not have noticed yet. */
         void holdLost(Hold hold);
 
-        /** The session was lost before this acquire was sent, so it can continue in the next. */
+        /**
+         * Resubmits an acquire that had not been sent when its session was lost, so that it
+         * continues in the next session.
+         */
         void resubmit(AcquireCall call);
 
         /** Whether a session is needed, although no call waits, to notice the end of an outage. */
@@ -93,7 +99,7 @@ public final class SessionKeeper
         this.events = events;
         transport = new SupervisedTransport(platform.transport(), loop.generation());
         asyncReleases = new AsyncReleases(loop, context.callbacks(), events);
-        connection =
+        connectionWatch =
                 new ConnectionWatch(
                         loop,
                         events,
@@ -121,7 +127,7 @@ public final class SessionKeeper
                 new LeaseWatch(
                         loop,
                         link,
-                        connection,
+                        connectionWatch,
                         keepAlives,
                         current -> lost(current, LossReason.LEASE_RAN_OUT));
     }
@@ -133,16 +139,16 @@ public final class SessionKeeper
      */
     public SessionKeeper restart() {
         asyncReleases.dropDeferred();
-        ClientSession last = ending == null ? session : ending;
-        if (last != null) {
-            usedNumbers = last.abandon();
-            if (!closed && last.id().isPresent()) {
+        ClientSession lastSession = endingSession == null ? session : endingSession;
+        if (lastSession != null) {
+            usedNumbers = lastSession.abandon();
+            if (!closed && lastSession.id().isPresent()) {
                 hasLostSession = true;
-                events.lost(last.leaseEnd());
+                events.lost(lastSession.leaseEnd());
             }
         }
         session = null;
-        ending = null;
+        endingSession = null;
         transport.reset();
         context.metrics().connected(false);
         SessionKeeper next = new SessionKeeper(context, owner, events);
@@ -154,9 +160,9 @@ public final class SessionKeeper
 
     /** Returns how long a node may be silent before it is considered dead. */
     private static long silenceNanos(Duration ttl) {
-        long shortest = TimeUnit.MILLISECONDS.toNanos(500);
-        long longest = TimeUnit.SECONDS.toNanos(2);
-        return Math.max(shortest, Math.min(longest, ttl.toNanos() / 6));
+        long minNanos = TimeUnit.MILLISECONDS.toNanos(500);
+        long maxNanos = TimeUnit.SECONDS.toNanos(2);
+        return Math.max(minNanos, Math.min(maxNanos, ttl.toNanos() / 6));
     }
 
     /** Returns the dispatcher of session events. Any thread. */
@@ -186,11 +192,11 @@ public final class SessionKeeper
         if (current.id().isEmpty()) {
             return SessionState.OPENING;
         }
-        long nanos = loop.nanoTime();
-        if (!current.isLeaseLive(nanos)) {
+        long nowNanos = loop.nanoTime();
+        if (!current.isLeaseLive(nowNanos)) {
             return SessionState.LOST;
         }
-        return current.suspectInNanos(nanos) == 0 ? SessionState.SUSPECT : SessionState.ACTIVE;
+        return current.suspectInNanos(nowNanos) == 0 ? SessionState.SUSPECT : SessionState.ACTIVE;
     }
 
     /**
@@ -211,7 +217,7 @@ public final class SessionKeeper
             call.promise().fail(Errors::closed);
         } else {
             if (!link.isUp()) {
-                connection.interrupted();
+                connectionWatch.interrupted();
             }
             describeCalls.start(call);
         }
@@ -229,21 +235,22 @@ public final class SessionKeeper
             lost(current, LossReason.LEASE_RAN_OUT);
             current = session;
         }
-        ClientSession live = current == null ? newSession() : current;
+        ClientSession liveSession = current == null ? newSession() : current;
         link.connect();
-        return live;
+        return liveSession;
     }
 
     private ClientSession newSession() {
 
-        ClientSession created = new ClientSession(context, link, usedNumbers, asyncReleases, this);
-        session = created;
+        ClientSession newSession =
+                new ClientSession(context, link, usedNumbers, asyncReleases, this);
+        session = newSession;
         owner.unserved();
-        connection.interrupted();
+        connectionWatch.interrupted();
         if (link.isUp()) {
-            opener.start(created);
+            opener.start(newSession);
         }
-        return created;
+        return newSession;
     }
 
     @Override
@@ -255,13 +262,13 @@ public final class SessionKeeper
             opener.start(current);
         } else {
             owner.served();
-            connection.askForLeader(describeCalls::start);
+            connectionWatch.askForLeader(describeCalls::start);
         }
     }
 
     @Override
     public void linkDown() {
-        connection.interrupted();
+        connectionWatch.interrupted();
         ClientSession current = session;
         if (current != null) {
             current.detached();
@@ -270,9 +277,9 @@ public final class SessionKeeper
     }
 
     /**
-     * Fails all calls that are waiting for their first response. An open session is kept: if its
-     * user was removed it has ended anyway, and if this node is merely behind, another one will
-     * confirm it.
+     * Fails all calls that are waiting for their first response. An open session is kept: if the
+     * client's user was removed, the session has ended anyway, and if the node merely has outdated
+     * state, another node will confirm the session.
      */
     @Override
     public void denied(Response.Refused refused) {
@@ -298,7 +305,7 @@ public final class SessionKeeper
             return;
         }
         link.confirmLeader();
-        connection.served();
+        connectionWatch.served();
         current.attached();
         keepAlives.catchUp(current);
     }
@@ -309,7 +316,7 @@ public final class SessionKeeper
         LOG.debug("the cluster refused to open a session: {}", FailureText.of(refused));
         session = null;
         owner.served();
-        connection.served();
+        connectionWatch.served();
         current.end(LossReason.SESSION_EXPIRED, "", () -> Errors.sessionRefused(refused))
                 .unsent()
                 .forEach(call -> call.fail(() -> Errors.sessionRefused(refused)));
@@ -318,7 +325,7 @@ public final class SessionKeeper
     @Override
     public void expired(ClientSession current, Response.Refused refused) {
         owner.served();
-        connection.served();
+        connectionWatch.served();
         lost(current, LossReason.SESSION_EXPIRED, refused.message());
     }
 
@@ -348,7 +355,7 @@ public final class SessionKeeper
         }
         LOG.warn("session {} is lost: {}", current, Errors.of(reason, explanation));
         hasLostSession = true;
-        ending = current;
+        endingSession = current;
         session = null;
         stopTimers();
         ClientSession.Leftovers leftovers =
@@ -356,7 +363,7 @@ public final class SessionKeeper
         usedNumbers = leftovers.lastNumber();
         leftovers.releases().forEach(release -> release.lost(reason));
         events.lost(reason);
-        ending = null;
+        endingSession = null;
         if (reason == LossReason.LEASE_RAN_OUT) {
             closer.close(current, true);
         }
@@ -366,7 +373,7 @@ public final class SessionKeeper
             ClientSession unused = newSession();
         } else if (session == null && link.isUp()) {
             owner.served();
-            connection.askForLeader(describeCalls::start);
+            connectionWatch.askForLeader(describeCalls::start);
         }
     }
 
@@ -400,17 +407,17 @@ public final class SessionKeeper
     /**
      * Ends the session for good.
      *
-     * @param afterwards runs once the cluster has acknowledged that, if it does
+     * @param afterwards runs if and when the cluster acknowledges the close
      */
     public void close(Runnable afterwards) {
         closed = true;
 
-        connection.close();
+        connectionWatch.close();
         describeCalls.end();
 
         owner.served();
         ClientSession current = session;
-        ending = current;
+        endingSession = current;
         session = null;
         stopTimers();
         List<ReleaseCall> releases = List.of();

@@ -15,8 +15,8 @@ import io.raftlock.protocol.SessionId;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens a session on the connected node, or attaches the connection to it, and tries again until a
- * leader has answered. Owned by the loop.
+ * Opens a session on the connected node, or attaches the connection to an existing session, and
+ * tries again until a leader has answered. Owned by the loop.
  */
 final class SessionOpener {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -64,7 +64,7 @@ final class SessionOpener {
     private void open(ClientSession session) {
         link.send(
                 new Request.OpenSession(session.secret(), ttlMillis, metadata),
-                (response, sent) -> openAnswered(session, response, sent));
+                (response, sentNanos) -> openAnswered(session, response, sentNanos));
     }
 
     private void openAnswered(ClientSession session, Response response, long sentNanos) {
@@ -87,7 +87,7 @@ final class SessionOpener {
     private void attach(ClientSession session, SessionId id) {
         link.send(
                 new Request.Attach(id, session.secret()),
-                (response, sent) -> attachAnswered(session, response));
+                (response, sentNanos) -> attachAnswered(session, response));
     }
 
     private void attachAnswered(ClientSession session, Response response) {

@@ -35,7 +35,7 @@ final class SessionUpdates {
             return;
         }
         holds.sampleClock(response.clockMillis(), sentNanos);
-        // First, so that no thread sees these holds with a longer lease.
+        // Before the lease is extended, so that no thread sees these holds with a longer lease.
         response.gone().forEach(holds::gone);
         response.recalled().forEach(recall -> recalled(recall, sentNanos));
         session.confirm(sentNanos);
@@ -54,11 +54,11 @@ final class SessionUpdates {
             recalled(recall, loop.nanoTime());
         } else if (response instanceof Response.WaitRefused refused) {
             waitRefused(refused);
-        } else if (response instanceof Response.HoldEnded over) {
-            session.holdEnded(over.number(), Descriptions.lossReason(over.reason()));
-        } else if (response instanceof Response.SessionEnded over
-                && session.id().filter(over.session()::equals).isPresent()) {
-            keeper.lost(session, Descriptions.lossReason(over.reason()), "");
+        } else if (response instanceof Response.HoldEnded notice) {
+            session.holdEnded(notice.number(), Descriptions.lossReason(notice.reason()));
+        } else if (response instanceof Response.SessionEnded notice
+                && session.id().filter(notice.session()::equals).isPresent()) {
+            keeper.lost(session, Descriptions.lossReason(notice.reason()), "");
         }
     }
 
@@ -86,7 +86,10 @@ final class SessionUpdates {
         }
     }
 
-    /** See {@link SessionHolds#recalled}. The recall may have overtaken its grant. */
+    /**
+     * Passes a recall to {@link SessionHolds#recalled}, or stores it with the acquire if the grant
+     * has not arrived yet.
+     */
     private void recalled(Response.Recall recall, long sinceNanos) {
         AcquireCall call = acquires.find(recall.number());
         if (call == null) {

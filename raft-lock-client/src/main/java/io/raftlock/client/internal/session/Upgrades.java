@@ -15,7 +15,7 @@ import java.util.Map;
  * hold ends first. Owned by the loop.
  */
 final class Upgrades {
-    /** The read holds of named owners. Threads know their own. */
+    /** The read holds of named owners. A thread tracks its own read holds instead. */
     private final Map<Reader, Hold> namedReaders = new HashMap<>();
 
     /** The latest upgrade of each read hold, until that hold ends. */
@@ -34,15 +34,17 @@ final class Upgrades {
         if (!call.lock().mode().equals(LockMode.WRITE)) {
             return;
         }
-        Hold named = namedReaders.get(new Reader(call.name(), call.owner()));
-        if (named != null && named.isHeld()) {
-            call.upgrade(named);
+        Hold namedReadHold = namedReaders.get(new Reader(call.name(), call.owner()));
+        if (namedReadHold != null && namedReadHold.isHeld()) {
+            call.upgrade(namedReadHold);
         }
-        Hold read = call.readHold();
-        if (read != null && read.isHeld()) {
+        Hold readHold = call.readHold();
+        if (readHold != null && readHold.isHeld()) {
             // The cluster refuses a second upgrade while the first one waits.
             upgrades.merge(
-                    read, call, (first, second) -> first.promise().isSettled() ? second : first);
+                    readHold,
+                    call,
+                    (first, second) -> first.promise().isSettled() ? second : first);
         }
     }
 
