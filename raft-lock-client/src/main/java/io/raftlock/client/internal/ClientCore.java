@@ -32,20 +32,20 @@ public record ClientCore(
                         settings.metrics().apply(name),
                         new Endpoints(settings.endpoints(), platform.random()));
         AcquireRouter router = new AcquireRouter(context);
-        WatchedHolds watched = new WatchedHolds(loop, context.callbacks());
-        Calls calls = Calls.of(context, router, watched);
+        WatchedHolds watchedHolds = new WatchedHolds(loop, context.callbacks());
+        Calls calls = Calls.of(context, router, watchedHolds);
         Elections elections = new Elections(context, router);
         loop.start(
                 () -> {
                     context.callbacks().handOverGathered();
                     router.restart();
                 });
-        loop.watch(watched);
+        loop.watch(watchedHolds);
         return new ClientCore(
                 name,
                 new Locks(calls, elections),
                 calls.queries(),
                 router,
-                new Shutdown(context, router, elections, watched));
+                new Shutdown(context, router, elections, watchedHolds));
     }
 }

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Closes a client: first its candidates and, if there is time, its holders, then its session and
- * its threads. For use by any thread.
+ * Closes a client. Its election candidates resign first, and its lock holders may be given time to
+ * finish; then its session and its threads end. For use by any thread.
  */
 public final class Shutdown {
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -41,18 +41,18 @@ public final class Shutdown {
     private final ClientContext context;
     private final AcquireRouter router;
     private final Elections elections;
-    private final WatchedHolds watched;
+    private final WatchedHolds watchedHolds;
     private final AtomicBoolean isClosing = new AtomicBoolean();
 
     /** The promises of the threads in {@link #awaitHolders}. */
-    private final Queue<CallPromise<Boolean>> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<CallPromise<Boolean>> idleWaits = new ConcurrentLinkedQueue<>();
 
     Shutdown(
             ClientContext context,
             AcquireRouter router,
             Elections elections,
-            WatchedHolds watched) {
-        this.watched = watched;
+            WatchedHolds watchedHolds) {
+        this.watchedHolds = watchedHolds;
         this.loop = context.loop();
         this.context = context;
         this.router = router;
@@ -63,17 +63,17 @@ public final class Shutdown {
      * Refuses new acquires, and waits until nothing is held. Returns early on a timeout or an
      * interrupt, or if another thread closes the client.
      */
-    public void awaitHolders(Duration longest) {
+    public void awaitHolders(Duration timeout) {
         CallPromise<Boolean> idle = CallPromise.forThisThread(loop);
-        waiting.add(idle);
+        idleWaits.add(idle);
         if (isClosing.get()) {
             return;
         }
-        long deadline = Durations.deadline(loop, Durations.nanos(longest));
+        long deadline = Durations.deadline(loop, Durations.nanos(timeout));
         try {
             loop.execute(router::drain);
             boolean unused = elections.close();
-            start(idle, () -> poll(router::isIdle, idle));
+            startWait(idle, () -> poll(router::isIdle, idle));
         } catch (RejectedExecutionException closed) {
             return;
         }
@@ -84,37 +84,37 @@ public final class Shutdown {
     }
 
     /** Starts a wait that also ends if the client fails, since nothing is then left to wait for. */
-    private void start(CallPromise<Boolean> wait, Runnable step) {
+    private void startWait(CallPromise<Boolean> wait, Runnable step) {
         loop.submit(wait, cause -> wait.complete(true), step);
     }
 
     /** Checks the condition until it holds or the promise is given up. Loop thread. */
-    private void poll(BooleanSupplier condition, CallPromise<Boolean> met) {
+    private void poll(BooleanSupplier condition, CallPromise<Boolean> promise) {
         if (condition.getAsBoolean()) {
-            met.complete(true);
-        } else if (!met.isSettled()) {
-            Loop.Timer unused = loop.schedule(() -> poll(condition, met), POLL_INTERVAL_NANOS);
+            promise.complete(true);
+        } else if (!promise.isSettled()) {
+            Loop.Timer unused = loop.schedule(() -> poll(condition, promise), POLL_INTERVAL_NANOS);
         }
     }
 
     /**
-     * Cancels take-ups in progress, and waits for the cluster to confirm those cancellations, any
-     * detaches and any async releases.
+     * Cancels pending acquires of detached holds, and waits for the cluster to confirm those
+     * cancellations, any detaches and any async releases.
      */
     private void awaitConfirmations(long deadline) {
-        CallPromise<Boolean> confirmed = CallPromise.forThisThread(loop);
-        start(
-                confirmed,
+        CallPromise<Boolean> confirmation = CallPromise.forThisThread(loop);
+        startWait(
+                confirmation,
                 () ->
                         poll(
                                 () ->
                                         router.settleReservations()
                                                 && router.keeper().asyncReleases().isEmpty(),
-                                confirmed));
+                                confirmation));
         if (!loop.inLoop()) {
-            confirmed.await(loop, deadline);
+            confirmation.await(loop, deadline);
         }
-        boolean unused = confirmed.giveUp();
+        boolean unused = confirmation.giveUp();
     }
 
     /** Closes the client within two seconds. Does nothing the second time. */
@@ -122,7 +122,7 @@ public final class Shutdown {
         if (!isClosing.compareAndSet(false, true)) {
             return;
         }
-        waiting.forEach(idle -> idle.complete(true));
+        idleWaits.forEach(idle -> idle.complete(true));
         long deadline = loop.nanoTime() + CLOSE_TIMEOUT_NANOS;
         CallPromise<Boolean> closed = CallPromise.forThisThread(loop);
         try {
@@ -139,7 +139,7 @@ public final class Shutdown {
         } catch (RejectedExecutionException stopped) {
             throw new IllegalStateException("the client's thread has already ended", stopped);
         } finally {
-            loop.unwatch(watched);
+            loop.unwatch(watchedHolds);
             loop.shutDown();
             context.platform().releaseResources().run();
             context.metrics().close();

@@ -4,7 +4,7 @@
  *
  * <ol>
  *   <li>{@code locks}: the kinds of lock, elections, and threads as owners
- *   <li>{@code calls}: from the caller's thread to the loop and back
+ *   <li>{@code calls}: passing calls from the caller's thread to the event loop, and results back
  *   <li>{@code session}: one session, its lease, and what it waits for and holds
  *   <li>{@code request}: requests that take effect once, however often they are sent
  *   <li>{@code hold}: one hold, and when it ends
@@ -12,6 +12,9 @@
  *   <li>{@code link}: finding the leader and staying connected
  *   <li>{@code base}: the loop, callback threads, and values that the API itself uses
  * </ol>
+ *
+ * <p>Throughout, <i>the loop</i> is the client's {@linkplain io.raftlock.client.internal.base.Loop
+ * event loop}.
  */
 @NullMarked
 package io.raftlock.client.internal;

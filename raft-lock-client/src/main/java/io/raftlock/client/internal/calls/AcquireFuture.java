@@ -13,8 +13,8 @@ import java.util.concurrent.TimeoutException;
  * not run, and the lock would leak. Intermediate stages are left alone, because their functions may
  * be running under the lock.
  *
- * <p>A thread that blocks on the acquire's own future also completes it. It may be a callback
- * thread, and all other callback threads may be blocked in the same way.
+ * <p>A thread that blocks on the acquire's own future also completes it. This is needed because the
+ * thread may be a callback thread, and all other callback threads may be blocked in the same way.
  */
 final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<T> {
     /** The completer of derived stages, which complete only where callbacks run. */
@@ -22,8 +22,9 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
             CompletableFuture.completedFuture(AcquireFuture::doNothing);
 
     /** The number of dependents that the client itself adds to observe completion. */
-    private static final int OWN_DEPENDENTS = 1;
+    private static final int INTERNAL_DEPENDENTS = 1;
 
+    /** The acquire's own future if this is a derived stage, and otherwise null. */
     private final @Nullable AcquireFuture<?> acquire;
 
     /** Provides the task that completes this future, once there is one. Never handed out. */
@@ -40,8 +41,9 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     }
 
     /**
-     * Sets the task that completes this future. It may run at once, more than once, and on any
-     * thread that may run user code. Wakes waiting threads and runs nothing itself.
+     * Sets the task that completes this future. The task may run at once, more than once, and on
+     * any thread that may run user code. This method wakes waiting threads, and does not run the
+     * task itself.
      */
     void setCompleter(Runnable task) {
         completer.complete(task);
@@ -80,7 +82,7 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
      * not on a thread that is waiting for something else.
      */
     private void completeUnlessObserved(Runnable task) {
-        if (getNumberOfDependents() <= OWN_DEPENDENTS) {
+        if (getNumberOfDependents() <= INTERNAL_DEPENDENTS) {
             task.run();
         }
     }
@@ -118,10 +120,10 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
      * Cancels the acquire if this is a stage that was ended explicitly. Not called for a stage that
      * completes because its predecessor has.
      */
-    private boolean cancelAcquireIf(boolean ended) {
-        if (ended && acquire != null) {
+    private boolean cancelAcquireIf(boolean hasEnded) {
+        if (hasEnded && acquire != null) {
             acquire.cancel(false);
         }
-        return ended;
+        return hasEnded;
     }
 }

@@ -58,14 +58,14 @@ final class AcquireHandover {
     }
 
     /** Returns how a call with the given timeout should wait. */
-    AcquireCall.WaitMode waitModeFor(long nanos) {
-        return roundTrip.waitModeFor(nanos);
+    AcquireCall.WaitMode waitModeFor(long timeoutNanos) {
+        return roundTrip.waitModeFor(timeoutNanos);
     }
 
     /** Makes a call with the given timeout fail in an outage, if its options say so. */
-    void reportOutage(AcquireCall call, long nanos) {
+    void failOnOutageIfRequested(AcquireCall call, long timeoutNanos) {
         if (call.options().failsIfUnavailable) {
-            call.failIfUnavailable(() -> context.unavailable(Duration.ofNanos(nanos)));
+            call.failIfUnavailable(() -> context.unavailable(Duration.ofNanos(timeoutNanos)));
         }
     }
 
@@ -79,9 +79,9 @@ final class AcquireHandover {
             call.fail(() -> Errors.tooManyCalls(OpenCalls.MAX));
             return;
         }
-        Hold cached = router.takeCached(call);
-        if (cached != null) {
-            call.complete(Optional.of(cached));
+        Hold cachedHold = router.takeCached(call);
+        if (cachedHold != null) {
+            call.complete(Optional.of(cachedHold));
             return;
         }
         try {
@@ -100,12 +100,12 @@ final class AcquireHandover {
      *
      * @return whether it was given up
      */
-    boolean giveUp(AcquireCall call, ClientMetrics.Outcome why) {
-        boolean givenUp = call.giveUp(why);
-        if (givenUp) {
+    boolean giveUp(AcquireCall call, ClientMetrics.Outcome outcome) {
+        boolean wasGivenUp = call.giveUp(outcome);
+        if (wasGivenUp) {
             cancel(call);
         }
-        return givenUp;
+        return wasGivenUp;
     }
 
     void cancel(AcquireCall call) {
@@ -127,22 +127,23 @@ final class AcquireHandover {
      */
     static Optional<Hold> stillHeld(CallPromise<Optional<Hold>> promise) {
         Optional<Hold> hold = promise.get();
-        LossReason lost = hold.map(Hold::lossReason).orElse(null);
-        if (hold.isEmpty() || lost == null) {
+        LossReason lossReason = hold.map(Hold::lossReason).orElse(null);
+        if (hold.isEmpty() || lossReason == null) {
             return hold;
         }
-        if (lost == LossReason.MAX_HOLD_REACHED) {
+        if (lossReason == LossReason.MAX_HOLD_REACHED) {
             return Optional.empty();
         }
-        if (lost == LossReason.CLIENT_CLOSED) {
+        if (lossReason == LossReason.CLIENT_CLOSED) {
             throw Errors.closed();
         }
-        if (lost == LossReason.FORCED) {
-            throw hold.get().lostException(lost);
+        if (lossReason == LossReason.FORCED) {
+            throw hold.get().lostException(lossReason);
         }
-        throw Errors.sessionExpired(lost, hold.get().lender().explanation(lost));
+        throw Errors.sessionExpired(lossReason, hold.get().lender().explanation(lossReason));
     }
 
+    /** Returns the exception for a hold whose time limit passed before its caller received it. */
     static LockLostException endedEarly(LockName name) {
         return Errors.lockLost(name.value(), LossReason.MAX_HOLD_REACHED);
     }

@@ -28,14 +28,20 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     private final LocalHolds localHolds;
     private volatile SessionKeeper keeper;
 
-    /** The number of tasks that delay closing and may need take-ups. Any thread. */
+    /**
+     * The number of tasks that delay closing and may still need to take up detached holds. Any
+     * thread.
+     */
     private final AtomicInteger unfinishedWork = new AtomicInteger();
 
     private Stage stage = Stage.OPEN;
 
     private enum Stage {
         OPEN,
-        /** Only take-ups are served, while there is unfinished work. */
+        /**
+         * Only {@linkplain AcquireCall#isTakeUp take-ups} are served, and only while there is
+         * unfinished work.
+         */
         DRAINING,
         /** No acquire is served. */
         CLOSING
@@ -84,7 +90,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     }
 
     private void submit(AcquireCall call) {
-        if (call.promise().isSettled() || localHolds.await(call)) {
+        if (call.promise().isSettled() || localHolds.waitIfHeld(call)) {
             return;
         }
         // Starts a session even if this call is refused, so that the next one may succeed.
@@ -115,9 +121,9 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     void giveUp(AcquireCall call) {
         call.cancelTimer();
         localHolds.giveUp(call);
-        NumberedRequest.Session in = call.session();
-        if (in != null) {
-            in.giveUp(call);
+        NumberedRequest.Session session = call.session();
+        if (session != null) {
+            session.giveUp(call);
         }
     }
 
@@ -172,22 +178,23 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         if (current == null) {
             return;
         }
-        List<AcquireCall> local = current.waitingCalls().stream().filter(outage::isLocal).toList();
+        List<AcquireCall> localCalls =
+                current.waitingCalls().stream().filter(outage::isLocal).toList();
         // The cluster may still grant an acquire that was sent, so it cannot be served locally.
-        local.stream().filter(AcquireCall::wasSent).forEach(outage::fail);
-        local.forEach(current::giveUp);
-        local.stream().filter(call -> !call.wasSent()).forEach(this::submit);
+        localCalls.stream().filter(AcquireCall::wasSent).forEach(outage::fail);
+        localCalls.forEach(current::giveUp);
+        localCalls.stream().filter(call -> !call.wasSent()).forEach(this::submit);
     }
 
     /**
-     * @param fail fails a call if it should, and returns whether it did
+     * @param tryFail decides whether to fail a call, and returns true if it has failed the call
      */
-    private void failWaiting(Predicate<AcquireCall> fail) {
+    private void failWaiting(Predicate<AcquireCall> tryFail) {
         ClientSession current = keeper.session();
         if (current != null) {
-            current.waitingCalls().stream().filter(fail).forEach(this::giveUp);
+            current.waitingCalls().stream().filter(tryFail).forEach(this::giveUp);
         }
-        localHolds.waiting().stream().filter(fail).forEach(this::giveUp);
+        localHolds.waiting().stream().filter(tryFail).forEach(this::giveUp);
     }
 
     // -- closing
@@ -212,9 +219,9 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     }
 
     /**
-     * Refuses all further acquires, and cancels take-ups that are under way: the end of the session
-     * would release what they took, whereas a cancel restores the reservation. It would also
-     * release a hold that is being detached.
+     * Refuses all further acquires, and cancels take-ups that are under way: closing the session
+     * would release the holds that they took up, whereas a cancel leaves those holds detached.
+     * Closing would also release a hold that is being detached.
      *
      * @return true once every such cancel and every detach has been answered
      */

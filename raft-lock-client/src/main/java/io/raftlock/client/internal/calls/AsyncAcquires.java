@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
-/** Acquires that complete futures. For use by any thread. */
+/** Runs acquires whose results are delivered through futures. For use by any thread. */
 public final class AsyncAcquires {
     private final ClientContext context;
     private final Loop loop;
@@ -45,14 +45,14 @@ public final class AsyncAcquires {
         return future;
     }
 
-    public CompletableFuture<Optional<LockGrant>> tryAsync(AcquireSpec spec, long nanos) {
+    public CompletableFuture<Optional<LockGrant>> tryAsync(AcquireSpec spec, long timeoutNanos) {
         AcquireFuture<Optional<LockGrant>> future = new AcquireFuture<>();
         AsyncCall<Optional<LockGrant>> call = new AsyncCall<>(future, grant -> grant);
-        if (nanos > 0) {
+        if (timeoutNanos > 0) {
             call.start(
                     spec,
-                    handover.waitModeFor(nanos),
-                    new AcquireCall.Timeout(Durations.deadline(loop, nanos), null));
+                    handover.waitModeFor(timeoutNanos),
+                    new AcquireCall.Timeout(Durations.deadline(loop, timeoutNanos), null));
         } else {
             call.start(
                     spec,
@@ -69,27 +69,28 @@ public final class AsyncAcquires {
     /** Connects a future with an acquire: whichever is settled first settles the other. */
     private final class AsyncCall<T> {
         private final AcquireFuture<T> future;
-        private final Function<Optional<LockGrant>, T> result;
+        private final Function<Optional<LockGrant>, T> toResult;
         private final CallPromise<Optional<Hold>> promise =
                 CallPromise.withCallback(this::onSettled);
         private final AtomicBoolean isCompleted = new AtomicBoolean();
 
         /**
-         * Set before the call is shared with other threads. Ends before the future's dependents
-         * run.
+         * The trace span of the wait. Set before the call is shared with other threads, and ended
+         * before the future's dependents run.
          */
         private ClientTracing.Span span = ClientTracing.Span.NONE;
 
-        AsyncCall(AcquireFuture<T> future, Function<Optional<LockGrant>, T> result) {
+        AsyncCall(AcquireFuture<T> future, Function<Optional<LockGrant>, T> toResult) {
             this.future = future;
-            this.result = result;
+            this.toResult = toResult;
         }
 
         void start(AcquireSpec spec, WaitMode waitMode, AcquireCall.@Nullable Timeout timeout) {
             span = context.settings().tracing().startWait(spec.lock());
             AcquireCall call = handover.newCall(spec, waitMode, promise, timeout);
             if (timeout != null) {
-                handover.reportOutage(call, Math.max(0, timeout.deadlineNanos() - loop.nanoTime()));
+                handover.failOnOutageIfRequested(
+                        call, Math.max(0, timeout.deadlineNanos() - loop.nanoTime()));
             }
             // Also runs when the user completes the future, by cancel() or otherwise.
             CompletableFuture<T> unused =
@@ -119,12 +120,12 @@ public final class AsyncAcquires {
             T value;
             try {
                 grant = AcquireHandover.stillHeld(promise).map(HeldGrant.factory(holds));
-                value = result.apply(grant);
+                value = toResult.apply(grant);
             } catch (RuntimeException failure) {
                 fail(failure);
                 return;
-            } catch (OutOfMemoryError full) {
-                fail(holds.giveUpSession(full));
+            } catch (OutOfMemoryError outOfMemory) {
+                fail(holds.giveUpSession(outOfMemory));
                 return;
             }
             span.end(

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Acquires whose callers block until they are settled. For use by any thread. */
+/** Runs acquires that block their callers until there is a result. For use by any thread. */
 public final class BlockingAcquires {
     private final ClientContext context;
     private final Loop loop;
@@ -33,9 +33,9 @@ public final class BlockingAcquires {
     /** Takes up a detached hold. Returns empty if it has expired or was already taken up. */
     public Optional<LockGrant> takeUp(AcquireSpec spec) {
         AcquireCall call = attemptOnce(spec);
-        Optional<Hold> hold = received(call);
+        Optional<Hold> hold = receiveHold(call);
         if (hold.isEmpty() && call.promise().get().isPresent()) {
-            // Its time limit passed before this thread ran. A cancel restores the reservation.
+            // The hold's time limit passed before this thread ran. A cancel detaches it again.
             handover.cancel(call);
         }
         return hold.map(HeldGrant.factory(holds));
@@ -45,7 +45,7 @@ public final class BlockingAcquires {
     public Hold acquire(AcquireSpec spec) {
         AcquireCall call = submit(spec, WaitMode.UNLIMITED);
         call.promise().await(loop);
-        return granted(call);
+        return requireHold(call);
     }
 
     /** Waits for the lock until interrupted; leaves the interrupt flag set. */
@@ -55,12 +55,12 @@ public final class BlockingAcquires {
         if (handover.giveUp(call, ClientMetrics.Outcome.CANCELLED)) {
             throw new InterruptedException();
         }
-        return granted(call);
+        return requireHold(call);
     }
 
     /** Tries once, without waiting in the queue and regardless of interrupts. */
     public Optional<Hold> tryOnce(AcquireSpec spec) {
-        return received(attemptOnce(spec));
+        return receiveHold(attemptOnce(spec));
     }
 
     /** Submits an acquire that does not queue, and returns it once it is settled. */
@@ -76,16 +76,19 @@ public final class BlockingAcquires {
     /**
      * Waits for the lock for a limited time or until interrupted; leaves the interrupt flag set.
      */
-    public Optional<Hold> tryFor(AcquireSpec spec, long nanos) throws InterruptedException {
-        if (nanos <= 0) {
+    public Optional<Hold> tryFor(AcquireSpec spec, long timeoutNanos) throws InterruptedException {
+        if (timeoutNanos <= 0) {
             return tryOnce(spec);
         }
-        long deadline = Durations.deadline(loop, nanos);
+        long deadline = Durations.deadline(loop, timeoutNanos);
         loop.requireOffLoop();
         AcquireCall call =
                 handover.newCall(
-                        spec, handover.waitModeFor(nanos), CallPromise.forThisThread(loop), null);
-        handover.reportOutage(call, nanos);
+                        spec,
+                        handover.waitModeFor(timeoutNanos),
+                        CallPromise.forThisThread(loop),
+                        null);
+        handover.failOnOutageIfRequested(call, timeoutNanos);
 
         handover.submit(call);
         call.promise().awaitInterruptibly(loop, deadline);
@@ -96,20 +99,20 @@ public final class BlockingAcquires {
         if (!handover.giveUp(
                 call,
                 isInterrupted ? ClientMetrics.Outcome.CANCELLED : ClientMetrics.Outcome.TIMEOUT)) {
-            return received(call);
+            return receiveHold(call);
         }
         if (isInterrupted) {
             throw new InterruptedException();
         }
         if (spec.options().failsIfUnavailable) {
-            throw context.unavailable(Duration.ofNanos(nanos));
+            throw context.unavailable(Duration.ofNanos(timeoutNanos));
         }
         return Optional.empty();
     }
 
     /**
-     * Waits past the deadline if the first response may still arrive. The loop decides whether it
-     * may, and ends the call if not.
+     * Waits past the deadline if the first response may still arrive. The loop ends the call at
+     * once if no response is expected.
      */
     private void awaitFirstAnswer(AcquireCall call, long deadline) {
         try {
@@ -120,18 +123,18 @@ public final class BlockingAcquires {
         call.promise().awaitInterruptibly(loop, deadline + RoundTrip.LONGEST_GRACE_NANOS);
     }
 
-    private Optional<Hold> received(AcquireCall call) {
+    private Optional<Hold> receiveHold(AcquireCall call) {
         try {
             Optional<Hold> hold = AcquireHandover.stillHeld(call.promise());
             hold.ifPresent(handover.nesting()::acquired);
             return hold;
-        } catch (OutOfMemoryError full) {
-            throw holds.giveUpSession(full);
+        } catch (OutOfMemoryError outOfMemory) {
+            throw holds.giveUpSession(outOfMemory);
         }
     }
 
-    private Hold granted(AcquireCall call) {
-        return received(call).orElseThrow(() -> AcquireHandover.endedEarly(call.name()));
+    private Hold requireHold(AcquireCall call) {
+        return receiveHold(call).orElseThrow(() -> AcquireHandover.endedEarly(call.name()));
     }
 
     private AcquireCall submit(AcquireSpec spec, WaitMode waitMode) {

@@ -11,9 +11,9 @@ public record Calls(
         HoldCalls holds,
         Queries queries,
         Commands commands) {
-    public static Calls of(ClientContext context, AcquireRouter router, WatchedHolds watched) {
+    public static Calls of(ClientContext context, AcquireRouter router, WatchedHolds watchedHolds) {
         AcquireHandover handover = new AcquireHandover(context, router);
-        HoldCalls holds = new HoldCalls(context, router, watched);
+        HoldCalls holds = new HoldCalls(context, router, watchedHolds);
         return new Calls(
                 context,
                 new BlockingAcquires(context, handover, holds),

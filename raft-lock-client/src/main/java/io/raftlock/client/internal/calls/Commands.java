@@ -40,13 +40,13 @@ public final class Commands {
      * @throws LockRefusedException if the cluster refuses it
      */
     public Response run(LockName name, CommandCall.Factory request) {
-        return requireAccepted(name, ask(name, request));
+        return requireAccepted(name, sendAndWait(name, request));
     }
 
     /** As {@link #run}, for a command that sets a lifetime. */
     public Response runWithLifetime(LockName name, CommandCall.Factory request) {
         return requireAccepted(
-                name, requireSupported("set a lifetime for", name, ask(name, request)));
+                name, requireSupported("set a lifetime for", name, sendAndWait(name, request)));
     }
 
     /**
@@ -56,7 +56,7 @@ public final class Commands {
      */
     public boolean delete(LockName name, LockMode.Kind kind) {
         Response answer =
-                ask(
+                sendAndWait(
                         name,
                         (session, number, answeredUpTo) ->
                                 new Request.Delete(session, number, answeredUpTo, name, kind));
@@ -86,7 +86,7 @@ public final class Commands {
         return answer instanceof Response.Refused refused && refused.code() == code;
     }
 
-    private Response ask(LockName name, CommandCall.Factory request) {
+    private Response sendAndWait(LockName name, CommandCall.Factory request) {
         loop.requireOffLoop();
         CommandCall call = new CommandCall(name, request, CallPromise.forThisThread(loop));
         try {
@@ -118,14 +118,14 @@ public final class Commands {
      * effect.
      */
     private boolean withdraw(CommandCall call) {
-        CallPromise<Boolean> withdrawn = CallPromise.forThisThread(loop);
+        CallPromise<Boolean> withdrawal = CallPromise.forThisThread(loop);
         loop.execute(
                 () -> {
                     router.keeper().asyncReleases().giveUp(call);
-                    NumberedRequest.Session in = call.session();
-                    withdrawn.complete(in == null || in.withdraw(call));
+                    NumberedRequest.Session session = call.session();
+                    withdrawal.complete(session == null || session.withdraw(call));
                 });
-        withdrawn.await(loop, context.requestDeadline());
-        return !withdrawn.giveUp() && withdrawn.get();
+        withdrawal.await(loop, context.requestDeadline());
+        return !withdrawal.giveUp() && withdrawal.get();
     }
 }

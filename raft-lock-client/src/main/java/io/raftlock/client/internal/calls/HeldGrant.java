@@ -32,8 +32,8 @@ public final class HeldGrant implements LockGrant {
 
     private final Hold hold;
     private final HoldCalls calls;
-    private final ReentrantLock extending = new ReentrantLock();
-    private final AtomicReference<@Nullable CompletableFuture<Void>> release =
+    private final ReentrantLock extendLock = new ReentrantLock();
+    private final AtomicReference<@Nullable CompletableFuture<Void>> releaseResult =
             new AtomicReference<>();
 
     public HeldGrant(Hold hold, HoldCalls calls) {
@@ -84,11 +84,11 @@ public final class HeldGrant implements LockGrant {
     @Override
     public void extend(Duration time) {
         Objects.requireNonNull(time, "time");
-        extending.lock();
+        extendLock.lock();
         try {
             calls.extend(hold, time);
         } finally {
-            extending.unlock();
+            extendLock.unlock();
         }
     }
 
@@ -98,7 +98,7 @@ public final class HeldGrant implements LockGrant {
         // be released.
         long reservedMillis = HoldCalls.reservedMillis(hold, longest);
         calls.requireOffLoop();
-        if (!release.compareAndSet(null, RELEASED)) {
+        if (!releaseResult.compareAndSet(null, RELEASED)) {
             throw Errors.released(hold.name());
         }
         return calls.detach(hold, reservedMillis);
@@ -124,7 +124,7 @@ public final class HeldGrant implements LockGrant {
         // Checked first: a call that is refused here has released nothing, and can be repeated on
         // another thread.
         calls.requireOffLoop();
-        if (release.compareAndSet(null, RELEASED)) {
+        if (releaseResult.compareAndSet(null, RELEASED)) {
             calls.release(hold);
         }
     }
@@ -132,9 +132,9 @@ public final class HeldGrant implements LockGrant {
     @Override
     public CompletableFuture<Void> releaseAsync() {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        CompletableFuture<Void> first = release.compareAndExchange(null, result);
-        if (first != null) {
-            return first.copy();
+        CompletableFuture<Void> earlierRelease = releaseResult.compareAndExchange(null, result);
+        if (earlierRelease != null) {
+            return earlierRelease.copy();
         }
         CompletableFuture<Void> unused =
                 calls.releaseAsync(hold)
@@ -153,8 +153,8 @@ public final class HeldGrant implements LockGrant {
     public void close() {
         try {
             release();
-        } catch (LockLostException | OutcomeUnknownException ended) {
-            LOG.warn("closing a grant: {}", ended.getMessage());
+        } catch (LockLostException | OutcomeUnknownException failure) {
+            LOG.warn("closing a grant: {}", failure.getMessage());
         }
     }
 

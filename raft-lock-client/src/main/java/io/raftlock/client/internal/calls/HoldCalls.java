@@ -30,21 +30,21 @@ public final class HoldCalls {
 
     private final SupervisedLoop loop;
     private final AcquireRouter router;
-    private final WatchedHolds watched;
+    private final WatchedHolds watchedHolds;
     private final RandomGenerator secrets;
     private final Callbacks callbacks;
 
-    HoldCalls(ClientContext context, AcquireRouter router, WatchedHolds watched) {
+    HoldCalls(ClientContext context, AcquireRouter router, WatchedHolds watchedHolds) {
         this.loop = context.loop();
         this.router = router;
-        this.watched = watched;
+        this.watchedHolds = watchedHolds;
         this.secrets = context.platform().secrets();
         this.callbacks = context.callbacks();
     }
 
     /** See {@link Hold#lost}. */
     CompletionStage<LossReason> lost(Hold hold) {
-        watched.add(hold);
+        watchedHolds.add(hold);
         return hold.lost();
     }
 
@@ -66,14 +66,14 @@ public final class HoldCalls {
     public void release(Hold hold) {
         try {
             releaseAndWait(hold);
-        } catch (OutOfMemoryError full) {
-            throw giveUpSession(full);
+        } catch (OutOfMemoryError outOfMemory) {
+            throw giveUpSession(outOfMemory);
         }
     }
 
     /**
-     * Abandons the session. Nobody can release a hold that failed to pass between the loop and its
-     * owner, so it must end with the session.
+     * Abandons the session, and returns the given error. If memory runs out while a hold passes
+     * between the loop and its owner, nobody can release the hold, so it must end with the session.
      */
     OutOfMemoryError giveUpSession(OutOfMemoryError cause) {
         loop.generation().fail(cause);
@@ -82,7 +82,7 @@ public final class HoldCalls {
 
     private void releaseAndWait(Hold hold) {
         CallPromise<Hold> promise = CallPromise.forThisThread(loop);
-        if (end(hold, promise) && !staysCached(hold, promise)) {
+        if (markReleased(hold, promise) && !tryKeepCached(hold, promise)) {
             if (hold.isAsyncRelease()
                     && router.keeper().asyncReleases().tryStart(hold, router::release)) {
                 return;
@@ -105,8 +105,10 @@ public final class HoldCalls {
         long holdMillis = Durations.holdMillis("the duration of an extension", time);
         loop.requireOffLoop();
         if (!hold.isHeld()) {
-            LossReason lost = hold.lossReason();
-            throw lost == null ? Errors.released(hold.name()) : hold.lostException(lost);
+            LossReason lossReason = hold.lossReason();
+            throw lossReason == null
+                    ? Errors.released(hold.name())
+                    : hold.lostException(lossReason);
         }
         CallPromise<Hold> promise = CallPromise.forThisThread(loop);
         ExtendCall call = new ExtendCall(hold, holdMillis, promise);
@@ -122,15 +124,15 @@ public final class HoldCalls {
     CompletableFuture<Void> releaseAsync(Hold hold) {
         try {
             return startRelease(hold);
-        } catch (OutOfMemoryError full) {
-            throw giveUpSession(full);
+        } catch (OutOfMemoryError outOfMemory) {
+            throw giveUpSession(outOfMemory);
         }
     }
 
     private CompletableFuture<Void> startRelease(Hold hold) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         Release release = new Release(future);
-        if (end(hold, release.promise) && !staysCached(hold, release.promise)) {
+        if (markReleased(hold, release.promise) && !tryKeepCached(hold, release.promise)) {
             send(new ReleaseCall(hold, release.promise, null));
         }
         return future;
@@ -144,7 +146,7 @@ public final class HoldCalls {
     DetachedHold detach(Hold hold, long reservedMillis) {
         long secret = newSecret();
         CallPromise<Hold> promise = CallPromise.forThisThread(loop);
-        if (end(hold, promise)) {
+        if (markReleased(hold, promise)) {
             ReleaseCall call =
                     new ReleaseCall(
                             hold, promise, new ReleaseCall.Reservation(reservedMillis, secret));
@@ -176,9 +178,9 @@ public final class HoldCalls {
      * Marks the hold as released in the client. If it had already ended, fails the promise and
      * returns false.
      */
-    private boolean end(Hold hold, CallPromise<Hold> promise) {
+    private boolean markReleased(Hold hold, CallPromise<Hold> promise) {
         if (hold.startRelease()) {
-            watched.remove(hold);
+            watchedHolds.remove(hold);
             return true;
         }
         LossReason reason = hold.lossReason();
@@ -187,7 +189,7 @@ public final class HoldCalls {
     }
 
     /** Returns whether the lock stays cached, and completes the promise if so. */
-    private static boolean staysCached(Hold hold, CallPromise<Hold> promise) {
+    private static boolean tryKeepCached(Hold hold, CallPromise<Hold> promise) {
         CachedLock cached = hold.cached();
         if (cached != null && cached.keep()) {
             promise.complete(hold);

@@ -36,15 +36,18 @@ final class LocalHolds implements Lender {
     private final Map<LockName, Hold> holds = new HashMap<>();
 
     /** The calls that wait for locally held locks, whatever their own policy for outages. */
-    private final Set<AcquireCall> waiting = new LinkedHashSet<>();
+    private final Set<AcquireCall> waiters = new LinkedHashSet<>();
 
     /** Holds granted by the cluster that are lost, but that their threads may still rely on. */
-    private final List<Hold> lost = new ArrayList<>();
+    private final List<Hold> lostHolds = new ArrayList<>();
 
     private int pruneThreshold = MIN_PRUNE_THRESHOLD;
 
-    /** The call that is being granted, which a failure may interrupt. */
-    private @Nullable AcquireCall granting;
+    /**
+     * The call that is being granted, kept for {@link #restart} in case an internal failure
+     * interrupts the grant.
+     */
+    private @Nullable AcquireCall callBeingGranted;
 
     /**
      * @param submit resubmits a call that has waited for a local hold
@@ -59,13 +62,13 @@ final class LocalHolds implements Lender {
      * Returns whether one of the call's locks is held locally. If so, queues the call, or completes
      * it without the lock if it may not wait.
      */
-    boolean await(AcquireCall call) {
+    boolean waitIfHeld(AcquireCall call) {
         if (holds.isEmpty() || call.lock().names().stream().noneMatch(holds::containsKey)) {
             return false;
         }
         if (call.mayQueue()) {
             call.setBehindLocalHold(true);
-            waiting.add(call);
+            waiters.add(call);
         } else {
             boolean unused = call.complete(Optional.empty());
         }
@@ -74,12 +77,12 @@ final class LocalHolds implements Lender {
 
     /** Returns the calls that wait. */
     List<AcquireCall> waiting() {
-        return List.copyOf(waiting);
+        return List.copyOf(waiters);
     }
 
     /** Removes the call if it is waiting. */
     void giveUp(AcquireCall call) {
-        waiting.remove(call);
+        waiters.remove(call);
     }
 
     boolean isIdle() {
@@ -94,10 +97,10 @@ final class LocalHolds implements Lender {
                         ? null
                         : loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxHoldMillis);
         Hold hold = new Hold(call.lock(), call.number(), null, loop, this, deadline);
-        granting = call;
+        callBeingGranted = call;
         holds.put(hold.name(), hold);
         boolean isDelivered = call.complete(Optional.of(hold));
-        granting = null;
+        callBeingGranted = null;
         if (isDelivered) {
             hold.startTimer();
         } else {
@@ -107,26 +110,27 @@ final class LocalHolds implements Lender {
 
     private void end(Hold hold) {
         holds.remove(hold.name());
-        List<AcquireCall> next = waiting();
-        waiting.clear();
-        next.forEach(call -> call.setBehindLocalHold(false));
-        next.forEach(submit);
+        List<AcquireCall> calls = waiting();
+        waiters.clear();
+        calls.forEach(call -> call.setBehindLocalHold(false));
+        calls.forEach(submit);
     }
 
     /** Remembers a lost hold while its thread may be unaware of the loss. */
-    void remember(Hold ended) {
-        if (lost.size() >= pruneThreshold) {
-            lost.removeIf(hold -> !hold.isReliedOn());
-            pruneThreshold = MIN_PRUNE_THRESHOLD + 2 * lost.size();
+    void remember(Hold lostHold) {
+        if (lostHolds.size() >= pruneThreshold) {
+            lostHolds.removeIf(hold -> !hold.isReliedOn());
+            pruneThreshold = MIN_PRUNE_THRESHOLD + 2 * lostHolds.size();
         }
-        if (ended.isReliedOn()) {
-            lost.add(ended);
+        if (lostHold.isReliedOn()) {
+            lostHolds.add(lostHold);
         }
     }
 
     /** Whether a thread has lost the lock and may still rely on it. */
     boolean isReliedOn(LockName name) {
-        return lost.stream().anyMatch(hold -> hold.names().contains(name) && hold.isReliedOn());
+        return lostHolds.stream()
+                .anyMatch(hold -> hold.names().contains(name) && hold.isReliedOn());
     }
 
     /**
@@ -134,11 +138,11 @@ final class LocalHolds implements Lender {
      * because they have no lease that would give their threads time to stop.
      */
     void restart() {
-        waiting.clear();
-        if (granting != null && !granting.promise().hasValue()) {
-            holds.remove(granting.name());
+        waiters.clear();
+        if (callBeingGranted != null && !callBeingGranted.promise().hasValue()) {
+            holds.remove(callBeingGranted.name());
         }
-        granting = null;
+        callBeingGranted = null;
         holds.values().removeIf(Hold::wasReleased);
         holds.values().forEach(Hold::startTimer);
     }
@@ -148,7 +152,7 @@ final class LocalHolds implements Lender {
         List.copyOf(holds.values()).forEach(hold -> hold.lose(LossReason.CLIENT_CLOSED, callbacks));
         holds.clear();
         waiting().forEach(call -> call.fail(Errors::closed));
-        waiting.clear();
+        waiters.clear();
     }
 
     // -- as the lender of its holds
@@ -169,7 +173,7 @@ final class LocalHolds implements Lender {
     }
 
     @Override
-    public String explanation(LossReason lost) {
+    public String explanation(LossReason reason) {
         return "";
     }
 

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tracks each thread's nested holds; see {@link ExtraTerm#NESTED_IN}. For use by any thread.
+ * Tracks each thread's nested holds, so that its acquires can bypass lock sets that are waiting for
+ * the thread; see {@link ExtraTerm#NESTED_IN}. For use by any thread.
  *
  * <p>A hold counts only while all enclosing holds last. A thread that keeps acquiring grants and
  * passing them on therefore cannot bypass a waiting lock set forever.
@@ -32,8 +33,8 @@ final class Nesting {
         boolean hasOtherOwner = false;
         for (int depth = 0; depth < stack.size(); depth++) {
             Object entry = stack.get(depth);
-            Object held = entry instanceof WeakReference<?> weak ? weak.get() : entry;
-            if (!(held instanceof Hold hold) || hold.hasEnded()) {
+            Object referent = entry instanceof WeakReference<?> reference ? reference.get() : entry;
+            if (!(referent instanceof Hold hold) || hold.hasEnded()) {
                 truncate(stack, depth);
             } else {
                 innermost = hold;
@@ -66,7 +67,7 @@ final class Nesting {
         }
     }
 
-    /** Removes the entries from that depth on; none if it is negative. */
+    /** Removes the entries from the given depth on. Does nothing if the depth is negative. */
     private static void truncate(List<Object> stack, int depth) {
         while (depth >= 0 && stack.size() > depth) {
             stack.remove(stack.size() - 1);

@@ -69,7 +69,7 @@ final class Outage {
     }
 
     /**
-     * Whether the call must fall back to a local hold. If so, that counts as a refusal for {@link
+     * Whether the call must fall back to a local hold. A fallback counts as a refusal for {@link
      * #hasRefused}.
      */
     boolean isLocal(AcquireCall call) {
@@ -98,8 +98,8 @@ final class Outage {
     }
 
     /**
-     * Whether a call was refused during this outage, in which case the client must detect when it
-     * ends.
+     * Whether a call was refused during this outage, in which case the client must detect the end
+     * of the outage.
      */
     boolean hasRefused() {
         return hasRefused;

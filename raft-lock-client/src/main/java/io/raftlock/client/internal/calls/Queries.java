@@ -41,7 +41,7 @@ public final class Queries {
         if (status != TokenStatus.UNKNOWN) {
             return status;
         }
-        // The token is above that of the oldest holder, and may be that of a later one.
+        // The token is greater than the oldest holder's, so it may belong to a later holder.
         try {
             return details(name)
                     .map(lock -> Descriptions.statusAmong(token, lock))
@@ -57,22 +57,25 @@ public final class Queries {
 
     /** Asks for the holder of the lock, regardless of interrupts; empty if there is none. */
     public Optional<LockInfo> describe(LockName name) {
-        return ask(DescribeCalls.holder(name, CallPromise.forThisThread(loop)));
+        return runQuery(DescribeCalls.holder(name, CallPromise.forThisThread(loop)));
     }
 
     /** Asks for all holders and waiters of the lock; empty if there are none. */
     public Optional<LockDetails> details(LockName name) {
-        return ask(DescribeCalls.details(name, CallPromise.forThisThread(loop)));
+        return runQuery(DescribeCalls.details(name, CallPromise.forThisThread(loop)));
     }
 
     /** Sends a read-only request. Returns empty if the lock is free. */
     public <T extends Response> Optional<T> inspect(
-            LockName name, Request request, Class<T> answer) {
-        return ask(
+            LockName name, Request request, Class<T> responseType) {
+        return runQuery(
                 new DescribeCalls.DescribeCall<T>(
                         name,
                         request,
-                        response -> answer.isInstance(response) ? answer.cast(response) : null,
+                        response ->
+                                responseType.isInstance(response)
+                                        ? responseType.cast(response)
+                                        : null,
                         CallPromise.forThisThread(loop)));
     }
 
@@ -89,7 +92,7 @@ public final class Queries {
      * Runs a query after the outstanding async releases. Reads bypass the log, and would otherwise
      * overtake them.
      */
-    private <T> Optional<T> ask(DescribeCalls.DescribeCall<T> call) {
+    private <T> Optional<T> runQuery(DescribeCalls.DescribeCall<T> call) {
         return await(
                 call,
                 () ->

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A candidate that waits for the election's lock, and serves a term each time it acquires it. It
- * has its own thread, so that no other callback can delay an election or a revocation. Other
- * threads may query its state and make it resign.
+ * A candidate that waits for the election's lock, and serves a {@link Term} each time it acquires
+ * the lock. The candidate has its own thread, so that no other callback can delay an election or a
+ * revocation. Other threads may query its state and make it resign.
  */
 final class Campaign implements Candidate, Runnable {
     private static final ClientLog LOG = new ClientLog(Campaign.class);
@@ -34,17 +34,17 @@ final class Campaign implements Candidate, Runnable {
     private final SupervisedLoop loop;
     private final ClientContext context;
 
-    /** Completes on the candidate's thread. Never handed out. */
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    /** Completes on the candidate's thread when the candidacy ends. Never handed out. */
+    private final CompletableFuture<Void> termination = new CompletableFuture<>();
 
     private volatile @Nullable Thread thread;
-    private volatile @Nullable Term leading;
+    private volatile @Nullable Term currentTerm;
 
     // Guarded by this.
     private boolean hasResigned;
 
     /** Wakes the candidate's thread from its current wait. */
-    private Runnable wake = () -> {};
+    private Runnable wakeAction = () -> {};
 
     Campaign(ClusterLock lock, AcquireOptions options, Role role, ClientContext context) {
         this.lock = lock;
@@ -68,7 +68,7 @@ final class Campaign implements Candidate, Runnable {
                 }
             }
         } finally {
-            ended.complete(null);
+            termination.complete(null);
         }
     }
 
@@ -76,7 +76,8 @@ final class Campaign implements Candidate, Runnable {
         try {
             long pauseNanos;
             HeldGrant grant = acquire();
-            // Not try-with-resources, which fails if both throw the JVM's shared OutOfMemoryError.
+            // Not try-with-resources, which fails if the body and close() both throw the JVM's
+            // shared OutOfMemoryError.
             try {
                 pauseNanos = lead(grant);
             } finally {
@@ -112,18 +113,18 @@ final class Campaign implements Candidate, Runnable {
         if (!setWakeAction(term::end) || term.isOver()) {
             return 0;
         }
-        leading = term;
+        currentTerm = term;
         try {
             return role.serve(term, lock.name(), loop);
         } finally {
-            leading = null;
+            currentTerm = null;
         }
     }
 
     private void pause(long nanos) {
-        CallPromise<Boolean> over = CallPromise.forThisThread(loop);
-        if (setWakeAction(() -> over.complete(true))) {
-            over.await(loop, loop.nanoTime() + nanos);
+        CallPromise<Boolean> wakeUp = CallPromise.forThisThread(loop);
+        if (setWakeAction(() -> wakeUp.complete(true))) {
+            wakeUp.await(loop, loop.nanoTime() + nanos);
         }
     }
 
@@ -137,14 +138,14 @@ final class Campaign implements Candidate, Runnable {
      * @return false if the candidate has resigned already
      */
     private synchronized boolean setWakeAction(Runnable action) {
-        wake = action;
+        wakeAction = action;
         return !hasResigned;
     }
 
     /** Makes the candidate resign, without waiting for it. */
     synchronized void startResigning() {
         hasResigned = true;
-        wake.run();
+        wakeAction.run();
     }
 
     /**
@@ -152,18 +153,18 @@ final class Campaign implements Candidate, Runnable {
      * own thread, which must not wait for itself.
      */
     Optional<CompletableFuture<Void>> end() {
-        return Thread.currentThread() == thread ? Optional.empty() : Optional.of(ended);
+        return Thread.currentThread() == thread ? Optional.empty() : Optional.of(termination);
     }
 
     @Override
     public Optional<FencingToken> token() {
-        return Optional.ofNullable(leading).flatMap(Term::token);
+        return Optional.ofNullable(currentTerm).flatMap(Term::token);
     }
 
     @Override
     public void resign() {
         startResigning();
-        if (Thread.currentThread() != thread && !JvmExit.await(ended, loop)) {
+        if (Thread.currentThread() != thread && !JvmExit.await(termination, loop)) {
             LOG.warn(
                     "the JVM is shutting down and a candidate for \"{}\" has not"
                             + " stopped; no longer waiting for it",
@@ -174,7 +175,7 @@ final class Campaign implements Candidate, Runnable {
     @Override
     public CompletableFuture<Void> resignAsync() {
         startResigning();
-        return ended.thenRunAsync(() -> {}, context.callbacks()::runEvent);
+        return termination.thenRunAsync(() -> {}, context.callbacks()::runEvent);
     }
 
     @Override

@@ -25,7 +25,7 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
         implements DistributedLatch {
 
     /** Checks that the initial count is within bounds. */
-    static void require(int count) {
+    static void checkCount(int count) {
         if (count < 1 || count > LockMode.MAX_PERMITS) {
             throw new IllegalArgumentException(
                     "the count of a latch must be from 1 to %d, not %d"
@@ -41,7 +41,7 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
     @Override
     public int countDown(int by) {
         requirePositive(by);
-        return count(by);
+        return sendCountDown(by);
     }
 
     @Override
@@ -77,10 +77,10 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
 
     @Override
     public int remaining() {
-        return count(0);
+        return sendCountDown(0);
     }
 
-    private int count(int by) {
+    private int sendCountDown(int by) {
         Response answer =
                 commands.run(
                         lockName,
@@ -94,15 +94,15 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
 
     @Override
     public void await() throws InterruptedException {
-        while (!isOpenInThisSession()) {
+        while (!awaitInCurrentSession()) {
             // Retry in a new session.
         }
     }
 
-    private boolean isOpenInThisSession() throws InterruptedException {
+    private boolean awaitInCurrentSession() throws InterruptedException {
         try {
             gate.lockInterruptibly();
-            leave();
+            releaseGate();
             return true;
         } catch (SessionExpiredException lost) {
             return false;
@@ -113,18 +113,18 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
     }
 
     @Override
-    public boolean await(Duration longest) throws InterruptedException {
-        long since = commands.nanoTime();
-        Duration left = longest;
+    public boolean await(Duration timeout) throws InterruptedException {
+        long startNanos = commands.nanoTime();
+        Duration remainingTime = timeout;
         while (true) {
             try {
-                boolean isOpen = gate.tryLock(left, AcquireOptions.defaults());
+                boolean isOpen = gate.tryLock(remainingTime, AcquireOptions.defaults());
                 if (isOpen) {
-                    leave();
+                    releaseGate();
                 }
                 return isOpen;
             } catch (SessionExpiredException lost) {
-                left = longest.minusNanos(commands.nanoTime() - since);
+                remainingTime = timeout.minusNanos(commands.nanoTime() - startNanos);
             } catch (LockRefusedException refused) {
                 requireOpenDespite(refused);
                 return true;
@@ -142,7 +142,7 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
         }
     }
 
-    private void leave() {
+    private void releaseGate() {
         try {
             gate.unlock();
         } catch (LockLostException ended) {

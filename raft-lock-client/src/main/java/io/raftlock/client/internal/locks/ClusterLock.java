@@ -111,9 +111,9 @@ final class ClusterLock implements DistributedLock {
 
     @Override
     public void unlock() {
-        Hold last = asOwner(owner -> owner.exit(key));
-        if (last != null) {
-            calls.holds().release(last);
+        Hold holdToRelease = asOwner(owner -> owner.exit(key));
+        if (holdToRelease != null) {
+            calls.holds().release(holdToRelease);
         }
     }
 
@@ -157,7 +157,7 @@ final class ClusterLock implements DistributedLock {
         try {
             requireNotInterrupted();
             Optional<Hold> hold =
-                    traced(
+                    acquireTraced(
                             change.apply(specOfGrant(options)),
                             spec -> Optional.of(calls.blocking().acquireInterruptibly(spec)));
             return new HeldGrant(hold.orElseThrow(), calls.holds());
@@ -171,7 +171,7 @@ final class ClusterLock implements DistributedLock {
         Objects.requireNonNull(longest, "longest");
         try {
             requireNotInterrupted();
-            return traced(
+            return acquireTraced(
                             specOfGrant(options),
                             spec -> calls.blocking().tryFor(spec, Durations.nanos(longest)))
                     .map(HeldGrant.factory(calls.holds()));
@@ -234,7 +234,7 @@ final class ClusterLock implements DistributedLock {
             AcquireSpec spec =
                     AcquireSpec.of(key, owner.number(), options, calls.context().settings());
             Optional<Hold> hold =
-                    traced(
+                    acquireTraced(
                             owner.isIdle()
                                     ? spec
                                     : spec.whileHolding(
@@ -270,8 +270,11 @@ final class ClusterLock implements DistributedLock {
         Optional<Hold> acquire(AcquireSpec spec) throws X;
     }
 
-    /** Makes a blocking attempt in a span, unless it is a candidate's, which may never end. */
-    private <X extends Exception> Optional<Hold> traced(AcquireSpec spec, Attempt<X> attempt)
+    /**
+     * Makes a blocking attempt within a trace span. An election candidate's attempt is not traced,
+     * because it may never end.
+     */
+    private <X extends Exception> Optional<Hold> acquireTraced(AcquireSpec spec, Attempt<X> attempt)
             throws X {
         ClientTracing tracing = tracing();
         if (tracing == ClientTracing.NONE || spec.options().isPatient) {
@@ -302,8 +305,8 @@ final class ClusterLock implements DistributedLock {
     }
 
     /**
-     * Removes the state of a thread that holds nothing, since it may outlive the client and the
-     * application.
+     * Removes the state of a thread that holds nothing, since the thread may outlive the client and
+     * the application.
      */
     private void removeIfIdle(ThreadOwner thread) {
         if (thread.isIdle()) {
@@ -317,8 +320,8 @@ final class ClusterLock implements DistributedLock {
             throw new IllegalArgumentException(
                     "UnavailablePolicy.LOCAL applies only to locks held by a thread");
         }
-        long named = ApiAccess.get().valuesOf(options).owner;
-        long owner = named == 0 ? ownerNumbers.incrementAndGet() : named;
+        long namedOwner = ApiAccess.get().valuesOf(options).owner;
+        long owner = namedOwner == 0 ? ownerNumbers.incrementAndGet() : namedOwner;
         return AcquireSpec.of(key, owner, options, calls.context().settings());
     }
 

@@ -30,7 +30,7 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
         implements DistributedSemaphore {
 
     /** Checks that the number of permits is within bounds. */
-    static void require(int permits) {
+    static void checkPermits(int permits) {
         if (permits < 1 || permits > LockMode.MAX_PERMITS) {
             throw new IllegalArgumentException(
                     "a semaphore must have from 1 to %d permits, not %d"
@@ -45,7 +45,7 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
 
     @Override
     public void resize(int newPermits) {
-        require(newPermits);
+        checkPermits(newPermits);
         Response unused =
                 calls.commands()
                         .run(
@@ -61,7 +61,7 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
 
     @Override
     public void resize(int newPermits, Duration lifetime) {
-        require(newPermits);
+        checkPermits(newPermits);
         long lifetimeMillis = Durations.lifetimeMillis(lifetime);
         Response unused =
                 calls.commands()
@@ -84,21 +84,25 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
 
     @Override
     public int permitsInForce() {
-        return inUse().map(Response.LockDetails::limit).orElseGet(this::permitsWhileUnused);
+        return detailsIfInUse()
+                .map(Response.LockDetails::limit)
+                .orElseGet(this::permitsWhileUnused);
     }
 
     @Override
     public int availablePermits() {
-        return inUse().map(ClusterSemaphore::available).orElseGet(this::permitsWhileUnused);
+        return detailsIfInUse()
+                .map(ClusterSemaphore::available)
+                .orElseGet(this::permitsWhileUnused);
     }
 
     private static int available(Response.LockDetails lock) {
-        int listed = lock.holders().stream().mapToInt(LockParty::permits).sum();
-        int unlisted = lock.holderCount() - lock.holders().size();
-        return Math.max(0, lock.limit() - listed - unlisted);
+        int listedPermits = lock.holders().stream().mapToInt(LockParty::permits).sum();
+        int unlistedHolders = lock.holderCount() - lock.holders().size();
+        return Math.max(0, lock.limit() - listedPermits - unlistedHolders);
     }
 
-    private Optional<Response.LockDetails> inUse() {
+    private Optional<Response.LockDetails> detailsIfInUse() {
         Optional<Response.LockDetails> lock =
                 calls.queries()
                         .inspect(
@@ -117,7 +121,8 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
 
     /**
      * Returns the number of permits stored by a resize, or else the declared number. A name sorts
-     * before all others with that prefix, so its entries are on the first page.
+     * before all others that begin with it, so its entries are on the first page of a listing by
+     * prefix.
      */
     private int permitsWhileUnused() {
         Request request = new Request.ListStored("", lockName.value(), "", 1);
@@ -133,35 +138,36 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
     }
 
     /**
-     * Returns a lock that takes the given number of permits. It may exceed the declared number,
-     * since only the cluster knows whether a resize has raised that.
+     * Returns a lock that takes the given number of permits. The request may exceed the declared
+     * size of the semaphore, since only the cluster knows whether it was resized.
      */
-    private DistributedLock lock(int wanted) {
-        if (wanted < 1 || wanted > LockMode.MAX_PERMITS) {
-            throw Errors.impossiblePermits(lockName, permits, wanted);
+    private DistributedLock lock(int requestedPermits) {
+        if (requestedPermits < 1 || requestedPermits > LockMode.MAX_PERMITS) {
+            throw Errors.impossiblePermits(lockName, permits, requestedPermits);
         }
-        return sibling.with(lockName, LockMode.semaphore(wanted, permits));
+        return sibling.with(lockName, LockMode.semaphore(requestedPermits, permits));
     }
 
     @Override
-    public LockGrant acquire(int wanted, AcquireOptions options) {
-        return lock(wanted).acquire(options);
+    public LockGrant acquire(int requestedPermits, AcquireOptions options) {
+        return lock(requestedPermits).acquire(options);
     }
 
     @Override
-    public Optional<LockGrant> tryAcquire(int wanted, Duration longest, AcquireOptions options) {
-        return lock(wanted).tryAcquire(longest, options);
+    public Optional<LockGrant> tryAcquire(
+            int requestedPermits, Duration longest, AcquireOptions options) {
+        return lock(requestedPermits).tryAcquire(longest, options);
     }
 
     @Override
-    public CompletableFuture<LockGrant> acquireAsync(int wanted, AcquireOptions options) {
-        return lock(wanted).acquireAsync(options);
+    public CompletableFuture<LockGrant> acquireAsync(int requestedPermits, AcquireOptions options) {
+        return lock(requestedPermits).acquireAsync(options);
     }
 
     @Override
     public CompletableFuture<Optional<LockGrant>> tryAcquireAsync(
-            int wanted, Duration longest, AcquireOptions options) {
-        return lock(wanted).tryAcquireAsync(longest, options);
+            int requestedPermits, Duration longest, AcquireOptions options) {
+        return lock(requestedPermits).tryAcquireAsync(longest, options);
     }
 
     @Override

@@ -75,7 +75,7 @@ public final class Elections {
     /**
      * Makes all candidates resign, and refuses new ones. Does not wait.
      *
-     * @return whether there were any
+     * @return whether there were any candidates
      */
     public synchronized boolean close() {
         isClosed = true;
@@ -85,14 +85,14 @@ public final class Elections {
 
     /** Waits until all candidates have resigned, the time is up, or the thread is interrupted. */
     public void awaitEnd(long nanos) {
-        CallPromise<Boolean> ended = CallPromise.forThisThread(loop);
+        CallPromise<Boolean> termination = CallPromise.forThisThread(loop);
         CompletableFuture<?> unused =
-                CompletableFuture.allOf(ends().toArray(CompletableFuture[]::new))
-                        .thenRun(() -> ended.complete(true));
-        ended.awaitInterruptibly(loop, loop.nanoTime() + nanos);
+                CompletableFuture.allOf(terminations().toArray(CompletableFuture[]::new))
+                        .thenRun(() -> termination.complete(true));
+        termination.awaitInterruptibly(loop, loop.nanoTime() + nanos);
     }
 
-    private synchronized List<CompletableFuture<Void>> ends() {
+    private synchronized List<CompletableFuture<Void>> terminations() {
         return campaigns.stream().map(Campaign::end).flatMap(Optional::stream).toList();
     }
 }

@@ -35,7 +35,7 @@ final class LeaderPoll implements LeaderElection.Observation {
     private boolean hasReported;
 
     /** The token of the leader that the observer was last called with. */
-    private Optional<FencingToken> reported = Optional.empty();
+    private Optional<FencingToken> reportedToken = Optional.empty();
 
     LeaderPoll(
             LockName name,
@@ -55,11 +55,11 @@ final class LeaderPoll implements LeaderElection.Observation {
      *
      * @throws RejectedExecutionException if the client is closed
      */
-    void schedulePoll(long nanos) {
+    void schedulePoll(long delayNanos) {
         DescribeCalls.DescribeCall<LockInfo> call = DescribeCalls.holder(name, new Query().promise);
-        // The call begins now, so that a restart of the client fails it instead of ending the
-        // polls.
-        call.begin(loop, () -> loop.schedule(() -> poll(call), nanos));
+        // The call begins now, so that a restart of the client fails the call, which schedules the
+        // next poll. A timer alone would be lost in the restart.
+        call.begin(loop, () -> loop.schedule(() -> poll(call), delayNanos));
     }
 
     private void poll(DescribeCalls.DescribeCall<LockInfo> call) {
@@ -86,12 +86,12 @@ final class LeaderPoll implements LeaderElection.Observation {
 
     private void reportIfChanged(Optional<LockInfo> leader) {
         Optional<FencingToken> token = leader.map(LockInfo::token);
-        if (isClosed || (hasReported && token.equals(reported))) {
+        if (isClosed || (hasReported && token.equals(reportedToken))) {
             scheduleNextPoll();
             return;
         }
         hasReported = true;
-        reported = token;
+        reportedToken = token;
         callbacks.runEvent(
                 () -> {
                     try {

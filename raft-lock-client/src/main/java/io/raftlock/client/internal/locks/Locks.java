@@ -49,12 +49,12 @@ public final class Locks {
     }
 
     public DistributedSemaphore semaphore(LockName name, int permits) {
-        ClusterSemaphore.require(permits);
+        ClusterSemaphore.checkPermits(permits);
         return new ClusterSemaphore(name, permits, calls, lock(name, LockMode.MUTEX));
     }
 
     public DistributedLatch latch(LockName name, int count) {
-        ClusterLatch.require(count);
+        ClusterLatch.checkCount(count);
         return new ClusterLatch(name, count, lock(name, LockMode.latch(count)), calls.commands());
     }
 

@@ -24,13 +24,13 @@ final class OwedUnlocks {
 
     private final Map<Thread, PerThread> threads = new WeakHashMap<>();
 
-    private record Owed(long count, LossReason reason) {}
+    private record Debt(long count, LossReason reason) {}
 
-    private static final class PerThread extends LinkedHashMap<LockKey, Owed> {
+    private static final class PerThread extends LinkedHashMap<LockKey, Debt> {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<LockKey, Owed> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<LockKey, Debt> eldest) {
             return size() > MAX_NAMES;
         }
     }
@@ -40,16 +40,18 @@ final class OwedUnlocks {
         if (count > 0) {
             PerThread unlocks =
                     threads.computeIfAbsent(Thread.currentThread(), thread -> new PerThread());
-            Owed before = unlocks.remove(lock);
-            unlocks.put(lock, new Owed(before == null ? count : before.count + count, reason));
+            Debt previousDebt = unlocks.remove(lock);
+            unlocks.put(
+                    lock,
+                    new Debt(previousDebt == null ? count : previousDebt.count + count, reason));
         }
     }
 
     /** Returns why the calling thread lost the lock, or null if it owes no unlock for it. */
     synchronized @Nullable LossReason reason(LockKey lock) {
         PerThread unlocks = threads.get(Thread.currentThread());
-        Owed owed = unlocks == null ? null : unlocks.get(lock);
-        return owed == null ? null : owed.reason;
+        Debt debt = unlocks == null ? null : unlocks.get(lock);
+        return debt == null ? null : debt.reason;
     }
 
     /**
@@ -58,18 +60,18 @@ final class OwedUnlocks {
      */
     synchronized @Nullable LossReason countUnlock(LockKey lock) {
         PerThread unlocks = threads.get(Thread.currentThread());
-        Owed owed = unlocks == null ? null : unlocks.get(lock);
-        if (unlocks == null || owed == null) {
+        Debt debt = unlocks == null ? null : unlocks.get(lock);
+        if (unlocks == null || debt == null) {
             return null;
         }
-        if (owed.count > 1) {
-            unlocks.put(lock, new Owed(owed.count - 1, owed.reason));
+        if (debt.count > 1) {
+            unlocks.put(lock, new Debt(debt.count - 1, debt.reason));
         } else {
             unlocks.remove(lock);
             if (unlocks.isEmpty()) {
                 threads.remove(Thread.currentThread());
             }
         }
-        return owed.reason;
+        return debt.reason;
     }
 }

@@ -15,7 +15,7 @@ sealed interface Role {
     /**
      * Acts as the leader, and returns once that work has stopped.
      *
-     * @return how long it pauses before it campaigns again, in nanoseconds
+     * @return how long the candidate pauses before it campaigns again, in nanoseconds
      */
     long serve(Term term, String election, Loop loop);
 
@@ -23,7 +23,7 @@ sealed interface Role {
     record Listening(LeaderListener listener) implements Role {
         private static final ClientLog LOG = new ClientLog(Campaign.class);
 
-        // Both catch Throwable: some languages throw checked exceptions without declaring them.
+        // Both methods catch Throwable: some languages throw undeclared checked exceptions.
         @Override
         public long serve(Term term, String election, Loop loop) {
             try {

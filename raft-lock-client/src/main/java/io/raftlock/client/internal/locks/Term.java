@@ -21,18 +21,18 @@ final class Term implements LossWatcher.Watch {
     private final Loop loop;
     private final HeldGrant grant;
     private final Executor background;
-    private final CallPromise<Boolean> over;
+    private final CallPromise<Boolean> endSignal;
 
     /** The thread that runs user code and has yet to be interrupted. Written under the monitor. */
     private volatile @Nullable Thread worker;
 
-    private volatile boolean hasRunOut;
+    private volatile boolean hasHoldExpired;
 
     private Term(HeldGrant grant, Platform platform) {
         this.grant = grant;
         this.loop = platform.loop();
         this.background = platform.background();
-        this.over = CallPromise.forThisThread(platform.loop());
+        this.endSignal = CallPromise.forThisThread(platform.loop());
     }
 
     /** Begins a term that ends when the grant is lost or a forced release begins. */
@@ -43,7 +43,7 @@ final class Term implements LossWatcher.Watch {
     }
 
     boolean isOver() {
-        return over.isSettled() || hasRunOut || !grant.isHeld();
+        return endSignal.isSettled() || hasHoldExpired || !grant.isHeld();
     }
 
     /** Returns the token, or empty if the term is over. */
@@ -53,17 +53,17 @@ final class Term implements LossWatcher.Watch {
 
     /** Ends the term, and interrupts the worker thread unless that is the caller. Never blocks. */
     void end() {
-        over.complete(true);
-        Thread working = worker;
-        if (working != null && working != Thread.currentThread()) {
+        endSignal.complete(true);
+        Thread thread = worker;
+        if (thread != null && thread != Thread.currentThread()) {
             // An interrupt closes the channel that the thread is blocked on, which can be slow.
             background.execute(this::interruptWorker);
         }
     }
 
     /**
-     * Interrupts the worker once the hold has run out, in case {@link #end} could not for lack of a
-     * loop, a thread or memory.
+     * Interrupts the worker once the hold has run out, in case {@link #end} could not do so because
+     * the loop is stuck or dead, or threads or memory have run out.
      */
     @Override
     public long check() {
@@ -71,7 +71,7 @@ final class Term implements LossWatcher.Watch {
         if (leftNanos > 0) {
             return leftNanos;
         }
-        hasRunOut = true;
+        hasHoldExpired = true;
         if (worker != null) {
             interruptWorker();
         }
@@ -84,10 +84,10 @@ final class Term implements LossWatcher.Watch {
     }
 
     private synchronized void interruptWorker() {
-        Thread working = worker;
+        Thread thread = worker;
         worker = null;
-        if (working != null) {
-            working.interrupt();
+        if (thread != null) {
+            thread.interrupt();
         }
     }
 
@@ -114,11 +114,14 @@ final class Term implements LossWatcher.Watch {
         worker = thread;
     }
 
-    /** Waits until the term is over. Watches the lease itself, so that the loop cannot delay it. */
+    /**
+     * Waits until the term is over. Watches the lease itself, so that a stuck loop cannot prolong
+     * the wait.
+     */
     void awaitEnd() {
         while (!isOver()) {
             // Each confirmation of the session prolongs the lease.
-            over.await(loop, loop.nanoTime() + grant.leftNanos());
+            endSignal.await(loop, loop.nanoTime() + grant.leftNanos());
         }
     }
 }

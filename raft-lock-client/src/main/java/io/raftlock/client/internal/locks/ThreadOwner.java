@@ -27,32 +27,32 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class ThreadOwner {
     private final long number;
-    private final OwedUnlocks owed;
-    private final Map<LockKey, Reentrant> holds = new HashMap<>();
+    private final OwedUnlocks owedUnlocks;
+    private final Map<LockKey, ReentrantHold> holds = new HashMap<>();
 
     /** The holds that use cached locks, whose current owner the cluster does not know. */
-    private final Set<LockKey> cached = new LinkedHashSet<>();
+    private final Set<LockKey> cachedLocks = new LinkedHashSet<>();
 
-    /** The set that each name is held in. */
+    /** Maps the name of each lock that is held as part of a lock set to the set's key. */
     private final Map<LockName, LockKey> sets = new HashMap<>();
 
     /** A hold and its reentrancy count. */
-    private static final class Reentrant {
+    private static final class ReentrantHold {
         private final Hold hold;
         private int count = 1;
 
-        Reentrant(Hold hold) {
+        ReentrantHold(Hold hold) {
             this.hold = hold;
         }
     }
 
     /**
      * @param number unique among the owners of the client
-     * @param owed shared by all threads of the client
+     * @param owedUnlocks shared by all threads of the client
      */
-    private ThreadOwner(long number, OwedUnlocks owed) {
+    private ThreadOwner(long number, OwedUnlocks owedUnlocks) {
         this.number = number;
-        this.owed = owed;
+        this.owedUnlocks = owedUnlocks;
     }
 
     /** Returns a thread-local that creates each thread's owner, numbered by the counter. */
@@ -60,8 +60,8 @@ final class ThreadOwner {
         // A thread that holds nothing keeps its number but no object of this library: it may
         // outlive the client and the application.
         ThreadLocal<Long> numbers = ThreadLocal.withInitial(counter::incrementAndGet);
-        OwedUnlocks owed = new OwedUnlocks();
-        return ThreadLocal.withInitial(() -> new ThreadOwner(numbers.get(), owed));
+        OwedUnlocks owedUnlocks = new OwedUnlocks();
+        return ThreadLocal.withInitial(() -> new ThreadOwner(numbers.get(), owedUnlocks));
     }
 
     long number() {
@@ -74,27 +74,27 @@ final class ThreadOwner {
     }
 
     /**
-     * Increments the hold count if this thread holds the lock. Returns false if it has to acquire
-     * it.
+     * Increments the hold count if this thread holds the lock. Returns false if the lock has to be
+     * acquired.
      *
      * @throws LockLostException if this thread has lost the lock and the loss has not been reported
      *     yet, because an outer block relies on that hold
      */
     boolean reenter(LockKey lock) {
-        LockLostException lost = takeUnreportedLoss(lock);
+        LockLostException loss = takeUnreportedLoss(lock);
         // A downgrade relies on the write hold, and an upgrade on the read hold.
-        LockLostException counterpartLost = takeUnreportedLoss(lock.counterpart());
-        if (lost != null || counterpartLost != null) {
-            throw lost != null ? lost : counterpartLost;
+        LockLostException counterpartLoss = takeUnreportedLoss(lock.counterpart());
+        if (loss != null || counterpartLoss != null) {
+            throw loss != null ? loss : counterpartLoss;
         }
-        Reentrant found = holds.get(lock);
-        if (found == null) {
+        ReentrantHold entry = holds.get(lock);
+        if (entry == null) {
             return false;
         }
-        if (found.count == Integer.MAX_VALUE) {
+        if (entry.count == Integer.MAX_VALUE) {
             throw new Error("Maximum lock count exceeded");
         }
-        found.count++;
+        entry.count++;
         return true;
     }
 
@@ -103,21 +103,21 @@ final class ThreadOwner {
      * none.
      */
     private @Nullable LockLostException takeUnreportedLoss(LockKey lock) {
-        Reentrant found = holds.get(lock);
-        LossReason lost = found == null ? null : found.hold.lossReason();
-        if (found == null || lost == null) {
+        ReentrantHold entry = holds.get(lock);
+        LossReason loss = entry == null ? null : entry.hold.lossReason();
+        if (entry == null || loss == null) {
             return null;
         }
-        markTold(lock, found.count, lost);
+        markNotified(lock, entry.count, loss);
         // The acquire that follows reports a closed client, as for threads that held nothing.
-        return lost == LossReason.CLIENT_CLOSED ? null : found.hold.lostException(lost);
+        return loss == LossReason.CLIENT_CLOSED ? null : entry.hold.lostException(loss);
     }
 
     void acquired(LockKey lock, Hold hold) {
         hold.setHolder(Holder.thisThread());
-        holds.put(lock, new Reentrant(hold));
+        holds.put(lock, new ReentrantHold(hold));
         if (hold.cached() != null) {
-            cached.add(lock);
+            cachedLocks.add(lock);
         }
         if (lock.isSet()) {
             lock.names().forEach(name -> sets.put(name, lock));
@@ -125,45 +125,49 @@ final class ThreadOwner {
     }
 
     /**
-     * Checks that this thread holds none of the wanted locks under another key, alone or in a set.
+     * Checks that this thread holds none of the requested locks under another key, alone or in a
+     * set.
      *
-     * @throws LockRefusedException if it does
+     * @throws LockRefusedException if it holds one
      * @throws LockLostException if it has lost such a hold and the loss has not been reported yet
      */
-    void requireNoOverlap(LockKey wanted) {
-        if (!wanted.mode().equals(LockMode.MUTEX) || (sets.isEmpty() && !wanted.isSet())) {
+    void requireNoOverlap(LockKey requestedLock) {
+        if (!requestedLock.mode().equals(LockMode.MUTEX)
+                || (sets.isEmpty() && !requestedLock.isSet())) {
             return;
         }
-        for (LockName name : wanted.names()) {
-            LockKey held = sets.getOrDefault(name, new LockKey(name, LockMode.MUTEX));
-            LockLostException lost = takeUnreportedLoss(held);
-            if (lost != null) {
-                throw lost;
+        for (LockName name : requestedLock.names()) {
+            LockKey heldLock = sets.getOrDefault(name, new LockKey(name, LockMode.MUTEX));
+            LockLostException loss = takeUnreportedLoss(heldLock);
+            if (loss != null) {
+                throw loss;
             }
-            if (holds.containsKey(held)) {
-                throw Errors.overlap(name, held, wanted);
+            if (holds.containsKey(heldLock)) {
+                throw Errors.overlap(name, heldLock, requestedLock);
             }
         }
     }
 
     /** Returns the read hold of this thread if it wants the write lock, and otherwise null. */
-    @Nullable Hold readHoldUpgradedBy(LockKey wanted) {
-        Reentrant read =
-                wanted.mode().equals(LockMode.WRITE) ? holds.get(wanted.counterpart()) : null;
-        return read == null ? null : read.hold;
+    @Nullable Hold readHoldUpgradedBy(LockKey requestedLock) {
+        ReentrantHold readEntry =
+                requestedLock.mode().equals(LockMode.WRITE)
+                        ? holds.get(requestedLock.counterpart())
+                        : null;
+        return readEntry == null ? null : readEntry.hold;
     }
 
     /** Marks a loss of the read hold as reported, since the failed upgrade throws for it. */
-    void upgradeFailed(LockKey wanted) {
-        LockLostException unused = takeUnreportedLoss(wanted.counterpart());
+    void upgradeFailed(LockKey requestedLock) {
+        LockLostException unused = takeUnreportedLoss(requestedLock.counterpart());
     }
 
     /** Returns the numbers of the acquires whose cached locks this thread is using. */
     List<Long> cachedInUse() {
-        if (cached.isEmpty()) {
+        if (cachedLocks.isEmpty()) {
             return List.of();
         }
-        return cached.stream()
+        return cachedLocks.stream()
                 .limit(ProtocolLimits.MAX_HOLDS_IN_USE)
                 .map(lock -> Objects.requireNonNull(holds.get(lock)).hold.number())
                 .toList();
@@ -174,22 +178,22 @@ final class ThreadOwner {
      * loss.
      */
     int count(LockKey lock) {
-        Reentrant found = holds.get(lock);
-        if (found == null) {
+        ReentrantHold entry = holds.get(lock);
+        if (entry == null) {
             return 0;
         }
-        LossReason lost = found.hold.lossReason();
-        if (lost != null) {
-            markTold(lock, found.count, lost);
+        LossReason loss = entry.hold.lossReason();
+        if (loss != null) {
+            markNotified(lock, entry.count, loss);
             return 0;
         }
-        return found.count;
+        return entry.count;
     }
 
     /** Returns how long this thread's hold is guaranteed to last, or 0 if it has none. */
     long leftNanos(LockKey lock) {
-        Reentrant found = holds.get(lock);
-        return found == null ? 0 : found.hold.leftNanos();
+        ReentrantHold entry = holds.get(lock);
+        return entry == null ? 0 : entry.hold.leftNanos();
     }
 
     /**
@@ -199,15 +203,15 @@ final class ThreadOwner {
      * @throws LockLostException if it was lost
      */
     Hold held(LockKey lock) {
-        Reentrant found = holds.get(lock);
-        if (found == null) {
-            throw notHeld(lock, owed.reason(lock));
+        ReentrantHold entry = holds.get(lock);
+        if (entry == null) {
+            throw notHeld(lock, owedUnlocks.reason(lock));
         }
-        LossReason lost = found.hold.lossReason();
-        if (lost != null) {
-            throw found.hold.lostException(lost);
+        LossReason loss = entry.hold.lossReason();
+        if (loss != null) {
+            throw entry.hold.lostException(loss);
         }
-        return found.hold;
+        return entry.hold;
     }
 
     /**
@@ -218,26 +222,26 @@ final class ThreadOwner {
      * @throws LockLostException if it was lost
      */
     @Nullable Hold exit(LockKey lock) {
-        Reentrant found = holds.get(lock);
-        if (found == null) {
-            throw notHeld(lock, owed.countUnlock(lock));
+        ReentrantHold entry = holds.get(lock);
+        if (entry == null) {
+            throw notHeld(lock, owedUnlocks.countUnlock(lock));
         }
-        LossReason lost = found.hold.lossReason();
-        if (lost != null) {
-            markTold(lock, found.count - 1, lost);
-            throw found.hold.lostException(lost);
+        LossReason loss = entry.hold.lossReason();
+        if (loss != null) {
+            markNotified(lock, entry.count - 1, loss);
+            throw entry.hold.lostException(loss);
         }
-        found.count--;
-        if (found.count > 0) {
+        entry.count--;
+        if (entry.count > 0) {
             return null;
         }
         forget(lock);
-        return found.hold;
+        return entry.hold;
     }
 
     private void forget(LockKey lock) {
         holds.remove(lock);
-        cached.remove(lock);
+        cachedLocks.remove(lock);
         if (lock.isSet()) {
             lock.names().forEach(sets::remove);
         }
@@ -246,18 +250,18 @@ final class ThreadOwner {
     /**
      * Records that the thread was notified of the loss, after which it may acquire the lock again.
      */
-    private void markTold(LockKey lock, int unlocksLeft, LossReason lost) {
-        Reentrant ended = holds.get(lock);
+    private void markNotified(LockKey lock, int unlocksLeft, LossReason loss) {
+        ReentrantHold entry = holds.get(lock);
         forget(lock);
-        if (ended != null) {
-            ended.hold.markTold();
+        if (entry != null) {
+            entry.hold.markTold();
         }
-        owed.add(lock, unlocksLeft, lost);
+        owedUnlocks.add(lock, unlocksLeft, loss);
     }
 
-    private static IllegalMonitorStateException notHeld(LockKey lock, @Nullable LossReason lost) {
-        return lost != null
-                ? Errors.lockLost(lock.toString(), lost)
+    private static IllegalMonitorStateException notHeld(LockKey lock, @Nullable LossReason loss) {
+        return loss != null
+                ? Errors.lockLost(lock.toString(), loss)
                 : new IllegalMonitorStateException(
                         "this thread does not hold the lock \"%s\"; only the thread that locked it can unlock it"
                                 .formatted(lock));
