@@ -60,7 +60,7 @@ public final class AcquireOptions {
      */
     public AcquireOptions maxHold(Duration longest) {
         Objects.requireNonNull(longest, "longest");
-        return with(next -> next.maxHoldMillis = Durations.holdMillis("maxHold", longest));
+        return with(copy -> copy.maxHoldMillis = Durations.holdMillis("maxHold", longest));
     }
 
     /**
@@ -76,16 +76,16 @@ public final class AcquireOptions {
      */
     public AcquireOptions minHold(Duration shortest) {
         Objects.requireNonNull(shortest, "shortest");
-        return with(next -> next.minHoldMillis = Durations.holdMillis("minHold", shortest));
+        return with(copy -> copy.minHoldMillis = Durations.holdMillis("minHold", shortest));
     }
 
     /**
      * Returns options with which {@link RaftLockClient#takeUp} discards the {@link #minHold} of the
-     * detached hold, so that only the one in these options applies. Other calls ignore this
-     * setting.
+     * detached hold, so that only the minimum hold in these options applies. Other calls ignore
+     * this setting.
      */
     public AcquireOptions replacingMinHold() {
-        return with(next -> next.replacesMinHold = true);
+        return with(copy -> copy.replacesMinHold = true);
     }
 
     /**
@@ -97,8 +97,8 @@ public final class AcquireOptions {
      */
     public AcquireOptions metadata(String text) {
         Objects.requireNonNull(text, "text");
-        String checked = Arguments.requireShort(text, "metadata");
-        return with(next -> next.metadata = checked);
+        String metadata = Arguments.checkLength(text, "metadata");
+        return with(copy -> copy.metadata = metadata);
     }
 
     /**
@@ -111,7 +111,7 @@ public final class AcquireOptions {
     public AcquireOptions onProgress(Consumer<? super QueuePosition> listener) {
         IntConsumer report =
                 listener == null ? null : place -> listener.accept(new QueuePosition(place));
-        return with(next -> next.onProgress = report);
+        return with(copy -> copy.onProgress = report);
     }
 
     /**
@@ -132,7 +132,7 @@ public final class AcquireOptions {
      * ClusterUnavailableException}, which can also happen if the time is too short to connect.
      */
     public AcquireOptions failIfUnavailable() {
-        return with(next -> next.failsIfUnavailable = true);
+        return with(copy -> copy.failsIfUnavailable = true);
     }
 
     /**
@@ -149,8 +149,8 @@ public final class AcquireOptions {
         Objects.requireNonNull(name, "name");
         UUID hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
         // Negative, so that it cannot collide with the number of a thread or an unnamed grant.
-        long number = hash.getMostSignificantBits() | Long.MIN_VALUE;
-        return with(next -> next.owner = number);
+        long ownerNumber = hash.getMostSignificantBits() | Long.MIN_VALUE;
+        return with(copy -> copy.owner = ownerNumber);
     }
 
     /**
@@ -168,19 +168,19 @@ public final class AcquireOptions {
      * @throws IllegalArgumentException if the time is negative, or more than ten years
      */
     public AcquireOptions cacheFor(Duration time) {
-        return with(next -> next.cacheFor = Durations.requireCacheTime(time));
+        return with(copy -> copy.cacheFor = Durations.requireCacheTime(time));
     }
 
     /**
      * Sets whether {@link DistributedLock#unlock}, {@link LockGrant#release} and {@link
      * LockGrant#close} return without waiting for the cluster. A caller that acquires one lock
-     * after another then needs one round trip for each instead of two. Default: the setting of the
+     * after another then needs one round trip per lock instead of two. Default: the setting of the
      * client ({@link RaftLockClient.Builder#asyncRelease}).
      *
      * <p>This client's later acquires and queries see the lock as released, and {@link
      * RaftLockClient#close} waits for the release. Other clients see the lock as held until the
-     * release has arrived. A loss that the client already knows of still causes an exception. One
-     * that it learns of later is logged, and reported to {@link
+     * release has arrived. A loss that the client already knows of still causes an exception. A
+     * loss that it learns of later is logged, and reported to {@link
      * SessionListener#onLostBeforeRelease} and {@link LockGrant#lost}. While 1,024 releases are
      * outstanding, further ones wait.
      *
@@ -190,7 +190,7 @@ public final class AcquireOptions {
      * @param enabled false to wait for the cluster's confirmation
      */
     public AcquireOptions asyncRelease(boolean enabled) {
-        return with(next -> next.asyncRelease = enabled);
+        return with(copy -> copy.asyncRelease = enabled);
     }
 
     /**
@@ -201,7 +201,7 @@ public final class AcquireOptions {
      * and not after {@code maxTime}. Then it goes to the head of the cluster's queue. Default: the
      * limits of the client ({@link RaftLockClient.Builder#localHandOff}).
      *
-     * <p>Requires {@link #cacheFor}. Has no effect where caching has none, with {@link
+     * <p>Requires {@link #cacheFor}. Has no effect on acquires that cannot be cached, with {@link
      * #onProgress}, or for a thread that holds another lock: such acquires wait in the cluster's
      * queue.
      *
@@ -213,36 +213,36 @@ public final class AcquireOptions {
      */
     public AcquireOptions localHandOff(int maxTurns, Duration maxTime) {
         HandOffLimit limit = new HandOffLimit(maxTurns, maxTime);
-        return with(next -> next.handOff = limit);
+        return with(copy -> copy.handOff = limit);
     }
 
     @Override
     public String toString() {
-        List<String> set = new ArrayList<>();
+        List<String> settings = new ArrayList<>();
         if (values.minHoldMillis > 0) {
-            set.add("minHold " + Durations.seconds(Duration.ofMillis(values.minHoldMillis)));
+            settings.add("minHold " + Durations.seconds(Duration.ofMillis(values.minHoldMillis)));
         }
         if (values.maxHoldMillis > 0) {
-            set.add("maxHold " + Durations.seconds(Duration.ofMillis(values.maxHoldMillis)));
+            settings.add("maxHold " + Durations.seconds(Duration.ofMillis(values.maxHoldMillis)));
         }
         if (values.cacheFor != null) {
-            set.add("cacheFor " + Durations.seconds(values.cacheFor));
+            settings.add("cacheFor " + Durations.seconds(values.cacheFor));
         }
         if (values.asyncRelease != null) {
-            set.add("asyncRelease " + values.asyncRelease);
+            settings.add("asyncRelease " + values.asyncRelease);
         }
         if (values.handOff != null) {
-            set.add("localHandOff " + values.handOff);
+            settings.add("localHandOff " + values.handOff);
         }
         if (policy != null) {
-            set.add("whenUnavailable " + policy);
+            settings.add("whenUnavailable " + policy);
         }
         if (values.failsIfUnavailable) {
-            set.add("failIfUnavailable");
+            settings.add("failIfUnavailable");
         }
         if (!values.metadata.isEmpty()) {
-            set.add("metadata \"" + values.metadata + "\"");
+            settings.add("metadata \"" + values.metadata + "\"");
         }
-        return "AcquireOptions" + set;
+        return "AcquireOptions" + settings;
     }
 }

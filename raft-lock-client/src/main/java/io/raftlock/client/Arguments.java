@@ -28,15 +28,15 @@ final class Arguments {
     /**
      * Checks the length of a string that the cluster shows to others, and returns it.
      *
-     * @param what the argument's name in the exception message
+     * @param argumentName the argument's name in the exception message
      * @throws IllegalArgumentException if it is too long
      */
-    static String requireShort(String text, String what) {
+    static String checkLength(String text, String argumentName) {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > ProtocolLimits.MAX_METADATA_BYTES) {
             throw new IllegalArgumentException(
                     "%s must be at most %d bytes of UTF-8, but this text has %d"
-                            .formatted(what, ProtocolLimits.MAX_METADATA_BYTES, bytes));
+                            .formatted(argumentName, ProtocolLimits.MAX_METADATA_BYTES, bytes));
         }
         return text;
     }

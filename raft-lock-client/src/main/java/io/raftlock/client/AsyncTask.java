@@ -25,6 +25,8 @@ final class AsyncTask<T extends @Nullable Object> {
     }
 
     /**
+     * Creates a task that runs in the given context.
+     *
      * @param context runs the task and completes the result, directly on the calling thread
      */
     AsyncTask(Function<? super LockGrant, ? extends CompletionStage<T>> body, Executor context) {
@@ -38,19 +40,19 @@ final class AsyncTask<T extends @Nullable Object> {
      * @param acquire is cancelled if the result is completed first
      */
     CompletableFuture<T> runAfter(CompletableFuture<LockGrant> acquire) {
-        return start(acquire, this::acquired);
+        return start(acquire, this::onAcquired);
     }
 
     /** Runs the task if the lock is acquired in time, and otherwise fails the result. */
-    CompletableFuture<T> runWithin(DistributedLock lock, Duration longest, AcquireOptions options) {
+    CompletableFuture<T> runWithin(DistributedLock lock, Duration timeout, AcquireOptions options) {
         Objects.requireNonNull(options, "options");
         return start(
-                lock.tryAcquireAsync(longest, options.failIfUnavailable()),
+                lock.tryAcquireAsync(timeout, options.failIfUnavailable()),
                 grant -> {
                     if (grant.isPresent()) {
-                        acquired(grant.get());
+                        onAcquired(grant.get());
                     } else {
-                        result.completeExceptionally(Timeouts.ofLock(lock.name(), longest));
+                        result.completeExceptionally(Timeouts.ofLock(lock.name(), timeout));
                     }
                 });
     }
@@ -71,7 +73,7 @@ final class AsyncTask<T extends @Nullable Object> {
         return result;
     }
 
-    private void acquired(LockGrant grant) {
+    private void onAcquired(LockGrant grant) {
         if (result.isDone()) {
             CompletableFuture<Void> unused = grant.releaseAsync();
         } else {
@@ -86,32 +88,41 @@ final class AsyncTask<T extends @Nullable Object> {
                             body.apply(grant),
                             "the task returned null instead of a CompletionStage");
             CompletionStage<T> unused =
-                    stage.whenComplete((value, thrown) -> ended(grant, value, causeOf(thrown)));
+                    stage.whenComplete(
+                            (value, thrown) -> releaseAndComplete(grant, value, causeOf(thrown)));
         } catch (Throwable thrown) {
             // Throwable: whatever ends the task, the lock has to be released.
-            ended(grant, null, thrown);
+            releaseAndComplete(grant, null, thrown);
         }
     }
 
-    private void ended(LockGrant grant, @Nullable T value, @Nullable Throwable thrown) {
+    private void releaseAndComplete(
+            LockGrant grant, @Nullable T value, @Nullable Throwable thrown) {
         CompletableFuture<Void> unused =
                 grant.releaseAsync()
                         .whenComplete(
-                                (released, lost) ->
+                                (released, releaseFailure) ->
                                         context.execute(
-                                                () -> complete(value, thrown, causeOf(lost))));
+                                                () ->
+                                                        complete(
+                                                                value,
+                                                                thrown,
+                                                                causeOf(releaseFailure))));
     }
 
-    /** An exception of the task takes precedence over the loss of its lock. */
+    /**
+     * Completes the result. An exception from the task takes precedence over the loss of its lock.
+     */
     @SuppressWarnings("NullAway") // the value is null only if the task's stage had that result
-    private void complete(@Nullable T value, @Nullable Throwable thrown, @Nullable Throwable lost) {
+    private void complete(
+            @Nullable T value, @Nullable Throwable thrown, @Nullable Throwable releaseFailure) {
         if (thrown != null) {
-            if (lost != null && lost != thrown) {
-                thrown.addSuppressed(lost);
+            if (releaseFailure != null && releaseFailure != thrown) {
+                thrown.addSuppressed(releaseFailure);
             }
             result.completeExceptionally(thrown);
-        } else if (lost != null) {
-            result.completeExceptionally(lost);
+        } else if (releaseFailure != null) {
+            result.completeExceptionally(releaseFailure);
         } else {
             result.complete(value);
         }

@@ -4,9 +4,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A candidate in a {@link LeaderElection}. It remains one until it resigns or its client is closed:
- * if its session is lost, and with it the leadership or its position in the queue, it campaigns
- * again automatically. All methods are safe for use by several threads.
+ * A candidate in a {@link LeaderElection}. It remains a candidate until it resigns or its client is
+ * closed: if its session is lost, and with it the leadership or its position in the queue, it
+ * campaigns again automatically. All methods are safe for use by several threads.
  */
 public interface Candidate extends AutoCloseable {
 
@@ -25,14 +25,15 @@ public interface Candidate extends AutoCloseable {
      * listener or task itself calls this method. Not interruptible; the interrupt flag stays set. A
      * second call has no further effect.
      *
-     * <p>Once the JVM is shutting down, it waits for at most five seconds, because a listener that
-     * calls {@link System#exit} never returns. The lock then stays held until the client is closed
-     * or its session expires.
+     * <p>Once the JVM is shutting down, this method waits for at most five seconds, because a
+     * listener that calls {@link System#exit} never returns. The lock then stays held until the
+     * client is closed or its session expires.
      */
     void resign();
 
     /**
-     * Ends the candidacy as {@link #resign} does. Cancelling the future does not undo that.
+     * Ends the candidacy as {@link #resign} does. Cancelling the future does not undo the
+     * resignation.
      *
      * @return completes when another candidate can be elected
      */

@@ -35,7 +35,8 @@ public final class DetachedHold {
 
     /**
      * Returns the token with which the cluster granted the hold. It is the lock's highest token
-     * until the hold is taken up. If the lock was cached, it is the token of its first use instead.
+     * until the hold is taken up. For a {@linkplain AcquireOptions#cacheFor cached} lock, it is the
+     * token of the first use, and later uses had higher tokens.
      */
     public FencingToken token() {
         return token;

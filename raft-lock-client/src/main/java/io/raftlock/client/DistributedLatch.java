@@ -32,7 +32,7 @@ public interface DistributedLatch {
      * Counts down by the given amount, but not below zero. The count-down is applied exactly once,
      * even if the leader fails during the call. Not interruptible; the interrupt flag stays set.
      *
-     * @param by at least 1
+     * @param by the amount to subtract; at least 1
      * @return the remaining count
      * @throws ClusterUnavailableException if the cluster could not be reached: nothing was counted
      * @throws OutcomeUnknownException if there is no response within the request timeout
@@ -46,7 +46,7 @@ public interface DistributedLatch {
      * whether it is open or not. A later count-down with a lifetime replaces that deadline; one
      * without a lifetime leaves it unchanged.
      *
-     * @param by at least 1
+     * @param by the amount to subtract; at least 1
      * @param lifetime counted from now; positive and at most ten years
      * @return the remaining count
      * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old

@@ -47,10 +47,10 @@ import java.util.function.Supplier;
  * <p>Each loss is reported to the thread once: by one of these two methods, or by a {@link
  * LockLostException} from {@link #unlock} or from a method of {@link Lock} that acquires the lock.
  * An inner {@code lock()} therefore never reacquires what an outer block believes it still holds.
- * After that, the thread may acquire the lock again, in a new session. {@link #unlock} then applies
- * to the new hold first, and each surplus call, which belongs to the lost hold, throws {@link
- * LockLostException}. Grants are independent of the thread: the loss of its hold neither affects
- * nor prevents them.
+ * Once the loss has been reported, the thread may acquire the lock again, in a new session. {@link
+ * #unlock} then applies to the new hold first, and each surplus call, which belongs to the lost
+ * hold, throws {@link LockLostException}. Grants are independent of the thread: the loss of the
+ * thread's hold neither affects existing grants nor prevents new ones.
  *
  * <p>A thread that ends without {@link #unlock} does not free the lock, because the work done under
  * it may be incomplete. The lock stays held until the client is closed, and the client logs a
@@ -126,10 +126,10 @@ public interface DistributedLock extends Lock {
      * less means a single attempt without waiting in the queue, like {@link #tryLock()}.
      *
      * <p>A free lock is acquired however short the time: while a leader is connected, the call
-     * waits for its first response. This may take 50 ms longer than the given time or, if responses
-     * usually take longer than that, the usual response time, but at most a second. Without a
-     * leader, the call returns on time. If the time is too short for any response, the call does
-     * not wait in the queue.
+     * waits for its first response. The call may therefore overrun the given time by 50 ms or by
+     * the usual response time, whichever is longer, but by at most a second. Without a leader, the
+     * call returns on time. If the time is too short for any response, the call does not wait in
+     * the queue.
      *
      * @return whether this thread acquired the lock; also false if the cluster could not be reached
      *     in that time
@@ -344,10 +344,10 @@ public interface DistributedLock extends Lock {
     }
 
     /**
-     * Releases one of this thread's holds. The last one frees the lock: the call waits until the
-     * cluster confirms it or the session's lease expires, whichever comes first. Not interruptible;
-     * the interrupt flag stays set. With {@link AcquireOptions#asyncRelease} it does not wait, and
-     * throws only for a loss that the client already knows of.
+     * Releases one of this thread's holds. Releasing the last one frees the lock: the call waits
+     * until the cluster confirms it or the session's lease expires, whichever comes first. Not
+     * interruptible; the interrupt flag stays set. With {@link AcquireOptions#asyncRelease} it does
+     * not wait, and throws only for a loss that the client already knows of.
      *
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      * @throws LockLostException if this thread held the lock and lost it, or if the lease ended

@@ -20,10 +20,10 @@ import java.util.concurrent.locks.ReadWriteLock;
  *   <li>Downgrade: a thread that holds the write lock may acquire the read lock and then release
  *       the write lock, with no other writer in between.
  *   <li>Upgrade: a thread that holds the read lock may ask for the write lock, preferably with a
- *       timeout. It gets it ahead of the queue once it is the only reader. Two readers would wait
- *       for each other, so the second one is refused with {@link RefusalCode#UPGRADE_NOT_ALLOWED}.
- *       If the read hold ends meanwhile, the call throws {@link LockLostException}, with or without
- *       a timeout: others may have written since.
+ *       timeout. The thread gets the write lock ahead of the queue once it is the only reader. Two
+ *       upgrading readers would wait for each other, so the second one is refused with {@link
+ *       RefusalCode#UPGRADE_NOT_ALLOWED}. If the read hold ends meanwhile, the call throws {@link
+ *       LockLostException}, with or without a timeout: others may have written since.
  * </ul>
  *
  * <p>Each grant is a separate owner, and can be neither reentered, downgraded nor upgraded, unless

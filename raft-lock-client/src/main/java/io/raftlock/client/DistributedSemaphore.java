@@ -191,8 +191,8 @@ public interface DistributedSemaphore {
      * @param options the options for this acquire
      * @return the grant, whose release returns the permits
      * @throws IllegalArgumentException if the semaphore has fewer permits, or is resized to fewer
-     *     during the wait. The cluster decides this, so asynchronous calls report it through their
-     *     future
+     *     during the wait. The cluster makes this check, so asynchronous calls report the exception
+     *     through their future
      * @throws LockRefusedException with {@link RefusalCode#WRONG_KIND} if the name is in use with
      *     another number of permits, or as another kind of lock
      */

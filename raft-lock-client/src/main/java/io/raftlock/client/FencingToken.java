@@ -19,6 +19,8 @@ public record FencingToken(long value) implements Comparable<FencingToken> {
     private static final int POSITION_BITS = 12;
 
     /**
+     * Creates a token.
+     *
      * @throws IllegalArgumentException if the value is negative
      */
     public FencingToken {

@@ -59,8 +59,8 @@ public interface LeaderElection {
      * <ul>
      *   <li>If the leadership is lost or the candidate resigns, the task is interrupted.
      *   <li>When the task returns or throws, the candidate steps down. It campaigns again after a
-     *       pause of up to a second. That limit doubles, up to 30 seconds, each time the task ends
-     *       on its own in less than 30 seconds.
+     *       pause of up to a second. The maximum pause doubles, up to 30 seconds, each time the
+     *       task ends on its own in less than 30 seconds.
      * </ul>
      *
      * @param task runs on the candidate's own thread

@@ -20,8 +20,8 @@ public interface LeaderListener {
     /**
      * Called when the candidate is no longer the leader, for example because it resigned or lost
      * its session. All work as leader should have stopped when this method returns. After a
-     * resignation, the next candidate is elected only then. After a loss, it may be elected before
-     * this method has returned.
+     * resignation, the next candidate is elected only once this method has returned. After a loss
+     * of leadership, the next candidate may be elected sooner.
      */
     void onRevoked();
 }

@@ -72,7 +72,7 @@ public interface LockGrant extends AutoCloseable {
     /**
      * Returns a stage that completes when the hold is lost, and never completes if it is released
      * first. After a release that did not wait ({@link AcquireOptions#asyncRelease}), it still
-     * completes if the hold was lost before that took effect. Dependents run on the client's
+     * completes if the hold was lost before the release took effect. Dependents run on the client's
      * callback executor.
      */
     CompletionStage<LossReason> lost();
@@ -80,9 +80,9 @@ public interface LockGrant extends AutoCloseable {
     /**
      * Returns a stage that completes when an operator releases the lock by force with a revocation
      * grace period, which gives this holder time to finish. From then on {@link #remaining} is at
-     * most that time, after which the hold is lost with {@link LossReason#FORCED}. Its value is the
-     * operator's reason, or empty if none has arrived. Dependents run on the client's callback
-     * executor.
+     * most the length of that period, after which the hold is lost with {@link LossReason#FORCED}.
+     * The stage's value is the operator's reason, or empty if none has arrived. Dependents run on
+     * the client's callback executor.
      */
     default CompletionStage<String> releaseRequested() {
         return new CompletableFuture<String>().minimalCompletionStage();

@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /**
  * A holder of a lock, or a waiter for it. A lock that is reserved without a holder ({@link
- * AcquireOptions#minHold}, {@link LockGrant#detach}) has a user without a session.
+ * AcquireOptions#minHold}, {@link LockGrant#detach}) is listed as held by a {@code LockUser}
+ * without a session.
  *
  * @param session the session as it appears in the nodes' logs, or empty
  * @param clientName the name of the client, or empty

@@ -3,8 +3,9 @@ package io.raftlock.client;
 /** Why a session or a hold ended without its owner asking for it. */
 public enum LossReason {
     /**
-     * No node confirmed the session for so long that the cluster may soon grant its locks to
-     * others. The client decides this by its local clock, without contacting the cluster.
+     * The lease has expired: no node confirmed the session for so long that the cluster may soon
+     * grant its locks to others. The client decides this by its local clock, without contacting the
+     * cluster.
      */
     LEASE_RAN_OUT,
     /**

@@ -50,9 +50,10 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>If the cluster is unreachable for about the session's time to live, the session and all its
- * locks are lost. The client decides this by its local clock, without contacting the cluster. The
- * next call opens a new session. {@link #addSessionListener} and {@link LockGrant#lost} report the
- * loss.
+ * locks are lost. The client decides this without contacting the cluster, by measuring its
+ * <em>lease</em> on its local clock. The lease is the period for which it may trust its session and
+ * holds. The next call opens a new session. {@link #addSessionListener} and {@link LockGrant#lost}
+ * report the loss.
  *
  * <p>Locks, semaphores, latches and elections that one client returns for equal arguments are
  * equal.
@@ -134,7 +135,7 @@ public final class RaftLockClient implements AutoCloseable {
      * The cluster then keeps the reservation, and the call can be retried. But if the session ends
      * before the cancel arrives, or {@link #close()} does not reach the cluster, a take-up that
      * took effect ends with the session, and the reservation is gone. The same happens if a node of
-     * the cluster is too old to restore it.
+     * the cluster is too old to restore the reservation.
      *
      * @return the grant, or empty if the reservation has expired or was already taken up
      * @throws ClusterUnavailableException if there is no response within the request timeout
@@ -181,12 +182,13 @@ public final class RaftLockClient implements AutoCloseable {
      * @throws IllegalArgumentException if there are no stripes
      */
     public StripedLock striped(String name, int stripes) {
-        LockName valid = Arguments.lockName(name);
+        LockName baseName = Arguments.lockName(name);
         if (stripes < 1) {
             throw new IllegalArgumentException("stripes must be at least 1, not " + stripes);
         }
+        // The last stripe has the longest name, which must be valid too.
         LockName unused = Arguments.lockName(ClusterStripedLock.nameOf(name, stripes - 1));
-        return locks.striped(valid, stripes);
+        return locks.striped(baseName, stripes);
     }
 
     /**
@@ -376,8 +378,8 @@ public final class RaftLockClient implements AutoCloseable {
          */
         public Builder endpoints(String... addresses) {
             Objects.requireNonNull(addresses, "addresses");
-            for (String each : addresses) {
-                Objects.requireNonNull(each, "address");
+            for (String address : addresses) {
+                Objects.requireNonNull(address, "address");
             }
             endpoints = Address.parseAll(addresses);
             return this;
@@ -424,7 +426,7 @@ public final class RaftLockClient implements AutoCloseable {
          * Sets what acquires do while the cluster is unavailable to this client. Default: {@link
          * UnavailablePolicy#WAIT}.
          *
-         * @param policy for all acquires without one of their own ({@link
+         * @param policy the default for acquires that set no policy ({@link
          *     AcquireOptions#whenUnavailable})
          */
         public Builder whenUnavailable(UnavailablePolicy policy) {
@@ -441,7 +443,7 @@ public final class RaftLockClient implements AutoCloseable {
          * Caches locks in this client for the given time after they are released, so that it can
          * acquire them again without contacting the cluster. Default: zero, which disables caching.
          *
-         * @param time for all acquires without one of their own; see {@link
+         * @param time the default for acquires that set no cache time; see {@link
          *     AcquireOptions#cacheFor}
          * @throws IllegalArgumentException if the time is negative, or more than ten years
          */
@@ -483,7 +485,7 @@ public final class RaftLockClient implements AutoCloseable {
          */
         public Builder clientName(String name) {
             Objects.requireNonNull(name, "name");
-            clientName = Arguments.requireShort(name, "clientName");
+            clientName = Arguments.checkLength(name, "clientName");
             return this;
         }
 
@@ -522,7 +524,7 @@ public final class RaftLockClient implements AutoCloseable {
          *
          * <p>By default, session listeners and election observers run on threads separate from all
          * other callbacks. With a custom executor their events have priority, but they wait if all
-         * its threads are blocked. Candidates never use it.
+         * its threads are blocked. Candidates never use the executor.
          *
          * @param executor is not shut down by the client; must not drop tasks silently
          */
@@ -587,13 +589,13 @@ public final class RaftLockClient implements AutoCloseable {
          *     or {@link #localHandOff} is set without {@link #cacheFor}
          */
         public RaftLockClient build() {
-            requireComplete();
+            validateSettings();
             return build(Platform.real(tls == null ? null : tls.open()));
         }
 
         /** Builds a client on the given platform, which tests simulate. */
         RaftLockClient build(Platform platform) {
-            requireComplete();
+            validateSettings();
             Login login =
                     credentials == null
                             ? null
@@ -616,7 +618,7 @@ public final class RaftLockClient implements AutoCloseable {
             return new RaftLockClient(ClientCore.create(settings, platform));
         }
 
-        private void requireComplete() {
+        private void validateSettings() {
             handOff.requireCaching(cacheFor);
             if (endpoints.isEmpty()) {
                 throw new IllegalStateException(

@@ -21,7 +21,7 @@ public enum RefusalCode {
     INVALID_NAME,
     /** The cluster does not accept this time to live for a session. */
     INVALID_TTL,
-    /** This client is not allowed to do that. */
+    /** This client is not allowed to make the call. */
     DENIED,
     /** The cluster has reached its limit of sessions. */
     TOO_MANY_SESSIONS,

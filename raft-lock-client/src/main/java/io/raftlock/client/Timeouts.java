@@ -9,15 +9,15 @@ import java.util.concurrent.TimeoutException;
 final class Timeouts {
     private Timeouts() {}
 
-    static TimeoutException ofLock(String name, Duration waited) {
+    static TimeoutException ofLock(String name, Duration timeout) {
         return new TimeoutException(
                 "the lock \"%s\" was still held by another owner after %s"
-                        .formatted(name, Durations.seconds(waited)));
+                        .formatted(name, Durations.seconds(timeout)));
     }
 
-    static TimeoutException ofSemaphore(String name, Duration waited) {
+    static TimeoutException ofSemaphore(String name, Duration timeout) {
         return new TimeoutException(
                 "no permit of the semaphore \"%s\" was available within %s"
-                        .formatted(name, Durations.seconds(waited)));
+                        .formatted(name, Durations.seconds(timeout)));
     }
 }

@@ -78,17 +78,17 @@ public final class TlsOptions {
     }
 
     /**
-     * As {@link #authority}, which it replaces, for CA certificates that are not in a file.
+     * Trusts CA certificates that are not in a file. Replaces any set with {@link #authority}.
      *
      * @param current returns one or more certificates. It is called again, on a background thread,
      *     whenever the client connects, and later connections use a changed result
      */
     public TlsOptions authorities(Supplier<? extends Collection<X509Certificate>> current) {
         Objects.requireNonNull(current, "current");
-        return withAuthorities(new Source<>(List.of(), () -> requireAny(current.get())));
+        return withAuthorities(new Source<>(List.of(), () -> requireNonEmpty(current.get())));
     }
 
-    private static List<X509Certificate> requireAny(Collection<X509Certificate> authorities) {
+    private static List<X509Certificate> requireNonEmpty(Collection<X509Certificate> authorities) {
         if (authorities.isEmpty()) {
             throw new IllegalArgumentException(
                     "there is no CA certificate to trust: supply at least one");
@@ -113,7 +113,8 @@ public final class TlsOptions {
     }
 
     /**
-     * As {@link #certificate}, which it replaces, for a key and certificate that are not in files.
+     * Authenticates with a key and certificate that are not in files. Replaces any set with {@link
+     * #certificate}.
      *
      * @param current returns the private key with its chain of X.509 certificates. It is called
      *     again like the supplier of {@link #authorities}
@@ -149,42 +150,43 @@ public final class TlsOptions {
     /**
      * Reads the files and calls the suppliers.
      *
-     * @throws IllegalArgumentException if one cannot be used
+     * @throws IllegalArgumentException if a file or a supplied value cannot be used
      */
     Reloaded<TlsClient> open() {
         List<Path> files = new ArrayList<>();
-        List<Supplier<?>> supplied = new ArrayList<>();
+        List<Supplier<?>> suppliers = new ArrayList<>();
         for (Source<?> source :
                 Stream.of(authorities, identity).filter(Objects::nonNull).toList()) {
             files.addAll(source.files());
             if (source.files().isEmpty()) {
-                supplied.add(source.reader());
+                suppliers.add(source.reader());
             }
         }
         if (store != null) {
             files.add(store);
         }
-        return Reloaded.of(files, supplied, this::read);
+        return Reloaded.of(files, suppliers, this::read);
     }
 
     private TlsClient read() {
-        List<X509Certificate> inStore = new ArrayList<>();
-        Identity ofStore = store == null ? null : readStore(store, inStore);
-        List<X509Certificate> trusted = authorities == null ? inStore : authorities.reader().get();
+        List<X509Certificate> storeAuthorities = new ArrayList<>();
+        Identity storeIdentity = store == null ? null : readStore(store, storeAuthorities);
+        List<X509Certificate> trusted =
+                authorities == null ? storeAuthorities : authorities.reader().get();
         return new TlsClient(
                 trusted.isEmpty() ? PeerTrust.ofPlatform() : PeerTrust.of(trusted),
-                identity == null ? ofStore : identity.reader().get());
+                identity == null ? storeIdentity : identity.reader().get());
     }
 
     /** Adds the authorities in the store to the list, and returns the first key. */
     private @Nullable Identity readStore(Path file, List<X509Certificate> trusted) {
-        Identity found = null;
+        Identity firstIdentity = null;
         try (InputStream in = Files.newInputStream(file)) {
             KeyStore entries = KeyStore.getInstance("PKCS12");
             entries.load(in, password);
             for (String alias : Collections.list(entries.aliases())) {
-                if (entries.isKeyEntry(alias) && found == null) {
-                    found =
+                if (entries.isKeyEntry(alias) && firstIdentity == null) {
+                    firstIdentity =
                             new Identity(
                                     (PrivateKey) entries.getKey(alias, password),
                                     x509(entries.getCertificateChain(alias)));
@@ -200,7 +202,7 @@ public final class TlsOptions {
                             .formatted(file, unusable.getMessage()),
                     unusable);
         }
-        return found;
+        return firstIdentity;
     }
 
     private static List<X509Certificate> x509(Certificate... certificates) {

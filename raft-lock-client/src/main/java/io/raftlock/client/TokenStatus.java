@@ -1,7 +1,7 @@
 package io.raftlock.client;
 
 /**
- * The cluster's verdict on a fencing token. Only the holder of a current one may change what the
+ * The cluster's verdict on a fencing token. Only the holder of a current token may change what the
  * lock protects.
  */
 public enum TokenStatus {

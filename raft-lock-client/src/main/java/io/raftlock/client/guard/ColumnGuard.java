@@ -33,12 +33,12 @@ import java.util.OptionalLong;
  * compared with a text column as text, and text for a numeric column must be a number. A key that
  * does not fit the columns causes an {@link IllegalArgumentException}.
  *
- * <p>The column is a {@code BIGINT}; NULL means that no token has been seen. All writers of a row
- * must use the same exclusive lock. Where a lock protects more than one row, or rows that are
+ * <p>The fence column is a {@code BIGINT}; NULL means that no token has been seen. All writers of a
+ * row must use the same exclusive lock. Where a lock protects more than one row, or rows that are
  * inserted and deleted, use a {@link TableGuard}.
  */
 public final class ColumnGuard {
-    /** An SQLSTATE. */
+    // SQLSTATE codes.
     private static final String SERIALIZATION_FAILURE = "40001";
 
     private static final String WRONG_PARAMETER_COUNT = "07001";
@@ -94,7 +94,7 @@ public final class ColumnGuard {
      * row any more. Call it before reading the row. A holder may call it more than once.
      *
      * <p>In auto-commit mode the fence is raised immediately and permanently. In a transaction, the
-     * row stays locked until the transaction ends, and later holders wait for that. A rollback
+     * row stays locked until the transaction ends, and later holders wait until then. A rollback
      * lowers the fence again: raise it and read again in the next transaction.
      *
      * @param key the key of the row
@@ -119,15 +119,15 @@ public final class ColumnGuard {
         if (raise(connection, token, key)) {
             return true;
         }
-        OptionalLong fence = read(connection, token, key);
+        OptionalLong fence = readFenceOrThrowIfStale(connection, token, key);
         if (fence.isPresent() && fence.getAsLong() < token.value()) {
             // The row was inserted between the two statements.
             if (raise(connection, token, key)) {
                 return true;
             }
-            fence = read(connection, token, key);
+            fence = readFenceOrThrowIfStale(connection, token, key);
         }
-        if (!isAt(fence, token)) {
+        if (!fenceEquals(fence, token)) {
             return false;
         }
         requireFenceInSnapshot(connection, token, key);
@@ -158,12 +158,13 @@ public final class ColumnGuard {
     /**
      * Checks that the transaction's snapshot includes the raised fence. In MySQL's REPEATABLE READ,
      * a transaction sees the current version of a row only if it has changed the row itself. If
-     * another connection raised the fence to the same token, the snapshot may be from before that,
+     * another connection raised the fence to the same token, the snapshot may predate that update,
      * and miss the last write of an earlier holder.
      */
     private void requireFenceInSnapshot(Connection connection, FencingToken token, RowKey key)
             throws SQLException {
-        if (!connection.getAutoCommit() && !isAt(tokens.readSnapshot(connection, key), token)) {
+        if (!connection.getAutoCommit()
+                && !fenceEquals(tokens.readSnapshot(connection, key), token)) {
             throw new SQLTransactionRollbackException(
                     "the row \"%s %s\" has changed since this transaction took its snapshot: roll back and repeat the transaction"
                             .formatted(tokens.table(), key),
@@ -171,7 +172,7 @@ public final class ColumnGuard {
         }
     }
 
-    private static boolean isAt(OptionalLong fence, FencingToken token) {
+    private static boolean fenceEquals(OptionalLong fence, FencingToken token) {
         return fence.equals(OptionalLong.of(token.value()));
     }
 
@@ -228,16 +229,16 @@ public final class ColumnGuard {
         if (write(connection, token, key, assignments, values) > 0) {
             return true;
         }
-        if (read(connection, token, key).isEmpty()) {
+        if (readFenceOrThrowIfStale(connection, token, key).isEmpty()) {
             return false;
         }
         // The row may have been inserted in between.
         if (write(connection, token, key, assignments, values) > 0) {
             return true;
         }
-        OptionalLong fence = read(connection, token, key);
+        OptionalLong fence = readFenceOrThrowIfStale(connection, token, key);
         // With useAffectedRows, MySQL does not count a row that had the same values before.
-        if (fence.isPresent() && !(isAt(fence, token) && Dialect.isMySql(connection))) {
+        if (fence.isPresent() && !(fenceEquals(fence, token) && Dialect.isMySql(connection))) {
             throw new SQLException(
                     "the row \"%s %s\" exists, but the update skipped it: check the table's triggers and row security policies"
                             .formatted(tokens.table(), key));
@@ -246,8 +247,8 @@ public final class ColumnGuard {
     }
 
     /** Returns the highest token that the row has seen, if there is such a row. */
-    private OptionalLong read(Connection connection, FencingToken token, RowKey key)
-            throws SQLException {
+    private OptionalLong readFenceOrThrowIfStale(
+            Connection connection, FencingToken token, RowKey key) throws SQLException {
         OptionalLong highest = tokens.read(connection, key);
         if (highest.isPresent() && highest.getAsLong() > token.value()) {
             throw new StaleTokenException(tokens.table() + " " + key, token, highest.getAsLong());
@@ -271,25 +272,28 @@ public final class ColumnGuard {
                                 assignments,
                                 tokens.keyColumns().condition(connection));
         try (PreparedStatement update = connection.prepareStatement(statement)) {
-            int at = 1;
-            update.setLong(at++, token.value());
+            int index = 1;
+            update.setLong(index++, token.value());
             for (Object value : values) {
-                update.setObject(at++, value);
+                update.setObject(index++, value);
             }
-            at = key.bind(update, at);
-            update.setLong(at, token.value());
+            index = key.bind(update, index);
+            update.setLong(index, token.value());
             if (Dialect.isMySql(connection)) {
-                requireNoSurplus(update, at, assignments, values.length);
+                requireNoSurplusValues(update, index, assignments, values.length);
             }
             return update.executeUpdate();
         }
     }
 
-    /** MariaDB's driver ignores surplus parameters, so a surplus value would become the key. */
-    private static void requireNoSurplus(
-            PreparedStatement update, int bound, String assignments, int values)
+    /**
+     * Rejects more values than the assignments take. MariaDB's driver ignores surplus parameters,
+     * so a surplus value would become the key.
+     */
+    private static void requireNoSurplusValues(
+            PreparedStatement update, int boundCount, String assignments, int values)
             throws SQLException {
-        int surplus = bound - update.getParameterMetaData().getParameterCount();
+        int surplus = boundCount - update.getParameterMetaData().getParameterCount();
         if (surplus > 0) {
             throw new SQLException(
                     "the assignments \"%s\" take %d values, not %d: pass one value for each ?"

@@ -14,8 +14,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Remembers the highest token of each lock in memory, for a service that receives a token with each
- * request. Safe for use by several threads.
+ * Remembers the highest token of each lock, its <em>mark</em>, in memory, for a service that
+ * receives a token with each request. Safe for use by several threads.
  *
  * <pre>{@code
  * long balance = marks.call(read.lockName(), read.token(), () -> load(read));
@@ -30,7 +30,7 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>The number of marks is limited. When there are too many, the one that was used longest ago is
  * forgotten, and from then on tokens below it are rejected for all unknown names. That never lets a
- * stale token pass, and affects a current holder only if that many other locks were used since it
+ * stale token pass, and affects a current holder only if its own mark has been forgotten since it
  * last presented a token. That holder must then acquire the lock from the cluster again: a cached
  * lock has to be given back first, by using it once with a {@code cacheFor} of zero. Use one
  * instance per cluster, because tokens of different clusters cannot be compared.
@@ -42,8 +42,9 @@ public final class HighWaterMarks {
     private final Map<String, Mark> marks = new HashMap<>();
 
     /** The marks retained between calls, least recently accepted first. */
-    private final Set<Mark> kept = new LinkedHashSet<>();
+    private final Set<Mark> retainedMarks = new LinkedHashSet<>();
 
+    /** The highest of all forgotten marks, at which the mark of an unknown lock starts. */
     private long highestForgotten;
 
     /** Creates an instance that remembers 100,000 locks. */
@@ -83,7 +84,7 @@ public final class HighWaterMarks {
     public void run(String lockName, FencingToken token, Runnable task) {
         Objects.requireNonNull(token, "token");
         Objects.requireNonNull(task, "task");
-        Mark mark = enter(new LockName(lockName).value());
+        Mark mark = pin(new LockName(lockName).value());
         mark.lock.lock();
         try {
             mark.raise(token);
@@ -91,7 +92,7 @@ public final class HighWaterMarks {
         } finally {
             boolean wasAccepted = mark.highest == token.value();
             mark.lock.unlock();
-            leave(mark, wasAccepted);
+            unpin(mark, wasAccepted);
         }
     }
 
@@ -106,7 +107,7 @@ public final class HighWaterMarks {
             String lockName, FencingToken token, Callable<T> task) throws Exception {
         Objects.requireNonNull(token, "token");
         Objects.requireNonNull(task, "task");
-        Mark mark = enter(new LockName(lockName).value());
+        Mark mark = pin(new LockName(lockName).value());
         mark.lock.lock();
         try {
             mark.raise(token);
@@ -114,33 +115,33 @@ public final class HighWaterMarks {
         } finally {
             boolean wasAccepted = mark.highest == token.value();
             mark.lock.unlock();
-            leave(mark, wasAccepted);
+            unpin(mark, wasAccepted);
         }
     }
 
-    private synchronized Mark enter(String lockName) {
+    private synchronized Mark pin(String lockName) {
         Mark mark = marks.computeIfAbsent(lockName, name -> new Mark(name, highestForgotten));
 
-        mark.users++;
+        mark.pinCount++;
         return mark;
     }
 
-    private synchronized void leave(Mark mark, boolean wasAccepted) {
-        mark.users--;
+    private synchronized void unpin(Mark mark, boolean wasAccepted) {
+        mark.pinCount--;
         if (wasAccepted) {
-            kept.remove(mark);
-            kept.add(mark);
+            retainedMarks.remove(mark);
+            retainedMarks.add(mark);
         }
         forgetIfUnused(mark);
-        if (kept.size() > limit) {
-            Mark oldest = kept.iterator().next();
-            kept.remove(oldest);
+        if (retainedMarks.size() > limit) {
+            Mark oldest = retainedMarks.iterator().next();
+            retainedMarks.remove(oldest);
             forgetIfUnused(oldest);
         }
     }
 
     private void forgetIfUnused(Mark mark) {
-        if (mark.users == 0 && !kept.contains(mark)) {
+        if (mark.pinCount == 0 && !retainedMarks.contains(mark)) {
             marks.remove(mark.lockName);
             highestForgotten = Math.max(highestForgotten, mark.highest);
         }
@@ -160,9 +161,9 @@ public final class HighWaterMarks {
         final ReentrantLock lock = new ReentrantLock();
 
         /** The number of calls using this mark. Guarded by the {@link HighWaterMarks} monitor. */
-        int users;
+        int pinCount;
 
-        /** Does not change while nobody uses the mark. */
+        /** The mark: lower tokens are stale. Does not change while nobody uses the mark. */
         private long highest;
 
         Mark(String lockName, long highest) {

@@ -31,24 +31,24 @@ record KeyColumns(List<SqlName> names) {
      * cached, because one guard may serve several databases and outlive a migration.
      */
     RowKey resolve(Connection connection, SqlName table, Object key) throws SQLException {
-        List<?> given = valuesOf(table, key);
+        List<?> callerValues = valuesOf(table, key);
         boolean isMySql = Dialect.isMySql(connection);
-        if (!isMySql && given.stream().noneMatch(UUID.class::isInstance)) {
-            return RowKey.of(given);
+        if (!isMySql && callerValues.stream().noneMatch(UUID.class::isInstance)) {
+            return RowKey.of(callerValues);
         }
         // This reads no row, so it does not start a snapshot in MySQL's REPEATABLE READ.
         String query =
                 "SELECT %s FROM %s WHERE 1 = 0"
                         .formatted(join(connection, ", "), table.quoted(connection));
         try (PreparedStatement select = connection.prepareStatement(query);
-                ResultSet empty = select.executeQuery()) {
-            List<Object> stored = new ArrayList<>();
+                ResultSet emptyResult = select.executeQuery()) {
+            List<Object> columnValues = new ArrayList<>();
             for (int i = 0; i < names.size(); i++) {
-                KeyType type = KeyType.of(names.get(i), empty.getMetaData(), i + 1);
-                Object value = given.get(i);
-                stored.add(isMySql ? type.convertForMySql(value) : type.convert(value));
+                KeyType type = KeyType.of(names.get(i), emptyResult.getMetaData(), i + 1);
+                Object value = callerValues.get(i);
+                columnValues.add(isMySql ? type.convertForMySql(value) : type.convert(value));
             }
-            return new RowKey(given, stored);
+            return new RowKey(callerValues, columnValues);
         }
     }
 

@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 /**
  * The key of a row, with one value for each key column.
  *
- * @param given the values that the caller passed, for messages
- * @param stored the same values in the types of their columns
+ * @param callerValues the values that the caller passed, for messages
+ * @param columnValues the same values in the types of their columns
  */
-record RowKey(List<?> given, List<?> stored) {
+record RowKey(List<?> callerValues, List<?> columnValues) {
 
     /** Returns a key whose values need no conversion. */
     static RowKey of(List<?> values) {
@@ -22,7 +22,7 @@ record RowKey(List<?> given, List<?> stored) {
     /** Sets consecutive parameters, and returns the index of the next one. */
     int bind(PreparedStatement statement, int firstIndex) throws SQLException {
         int index = firstIndex;
-        for (Object value : stored) {
+        for (Object value : columnValues) {
             statement.setObject(index++, value);
         }
         return index;
@@ -36,7 +36,8 @@ record RowKey(List<?> given, List<?> stored) {
 
     @Override
     public String toString() {
-        String values = given.stream().map(RowKey::describe).collect(Collectors.joining(", "));
-        return given.size() == 1 ? values : "(" + values + ")";
+        String values =
+                callerValues.stream().map(RowKey::describe).collect(Collectors.joining(", "));
+        return callerValues.size() == 1 ? values : "(" + values + ")";
     }
 }

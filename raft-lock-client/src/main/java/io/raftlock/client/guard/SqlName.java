@@ -43,22 +43,23 @@ final class SqlName {
 
     /**
      * Returns the name in quotes, so that it is never taken for a keyword such as {@code user}.
-     * Quoted names are case-sensitive, so it is first folded as the database folds unquoted ones.
+     * Quoted names are case-sensitive, so the name is first converted to the case in which the
+     * database stores unquoted names.
      */
     String quoted(Connection connection) throws SQLException {
         if (ROW_ID.matcher(name).matches()) {
             return name;
         }
         DatabaseMetaData database = connection.getMetaData();
-        String stored = name;
+        String foldedName = name;
         if (database.storesUpperCaseIdentifiers()) {
-            stored = name.toUpperCase(Locale.ROOT);
+            foldedName = name.toUpperCase(Locale.ROOT);
         } else if (database.storesLowerCaseIdentifiers()) {
-            stored = name.toLowerCase(Locale.ROOT);
+            foldedName = name.toLowerCase(Locale.ROOT);
         }
         // A database without quoted identifiers reports a space.
         String quote = database.getIdentifierQuoteString().strip();
-        return quote + stored.replace(".", quote + "." + quote) + quote;
+        return quote + foldedName.replace(".", quote + "." + quote) + quote;
     }
 
     /** Returns the name as it was given, for messages. */

@@ -41,7 +41,7 @@ import java.util.Objects;
 public final class TableGuard {
     private static final String DEFAULT_TABLE = "raft_lock_guard";
 
-    /** An SQLSTATE. */
+    /** The SQLSTATE that tells the caller to retry the transaction. */
     private static final String SERIALIZATION_FAILURE = "40001";
 
     private final TokenColumn tokens;
@@ -79,7 +79,7 @@ public final class TableGuard {
 
     /**
      * As {@link #check(Connection, String, FencingToken)}, with the name and token of the grant, or
-     * with all names of a set.
+     * with all names of a lock set.
      */
     public FencingToken check(Connection connection, LockGrant grant) throws SQLException {
         return check(connection, grant.lockNames(), grant.token());
@@ -130,8 +130,8 @@ public final class TableGuard {
     }
 
     /**
-     * Returns true if the token was definitely accepted, or false if the row must be read to find
-     * out.
+     * Raises the lock's stored token. Returns true if the token was definitely accepted, or false
+     * if the row must be read to find out.
      */
     private boolean raise(Connection connection, Dialect dialect, Object key, FencingToken token)
             throws SQLException {
