@@ -19,7 +19,7 @@ import java.util.function.ToIntFunction;
 /**
  * Encodes a record as its components in the order of their declaration, and a list as its size and
  * its elements. A subclass defines the encoding of all other types, and of records that differ from
- * this rule or are too frequent for reflection. Thread-safe.
+ * this rule or are encoded too often to afford reflection. Thread-safe.
  *
  * @param <I> the input type
  * @param <O> the output type
@@ -42,7 +42,9 @@ public abstract class RecordCodec<I, O, E extends Exception> {
     private final Map<Type, Encoding<I, O, E>> encodings = new ConcurrentHashMap<>();
     private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
 
-    /** Reads the code of an enum constant or of a variant. */
+    /**
+     * Reads the code of an enum constant or of a variant, which is a subtype of a sealed interface.
+     */
     protected abstract int readCode(I in) throws E;
 
     protected abstract void writeCode(O out, int code) throws E;
@@ -52,7 +54,8 @@ public abstract class RecordCodec<I, O, E extends Exception> {
 
     protected abstract void writeSize(O out, int size) throws E;
 
-    protected abstract E invalid(String why, @Nullable Throwable cause);
+    /** Returns the exception to throw for invalid input. */
+    protected abstract E invalid(String message, @Nullable Throwable cause);
 
     @SuppressWarnings("unchecked") // The writer is only given values of this type.
     protected final <T> void define(Class<T> type, Reader<I, T, E> reader, Writer<O, T, E> writer) {
@@ -136,7 +139,7 @@ public abstract class RecordCodec<I, O, E extends Exception> {
     public final <T> List<T> readList(I in, Reader<I, T, E> element) throws E {
         int size = readSize(in);
         List<T> values = new ArrayList<>(size);
-        for (int at = 0; at < size; at++) {
+        for (int index = 0; index < size; index++) {
             values.add(element.read(in));
         }
         return values;
@@ -190,24 +193,25 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         Shape(Class<?> record) {
             this.record = record;
             RecordComponent[] components = record.getRecordComponents();
-            Class<?>[] erased = new Class<?>[components.length];
-            for (int at = 0; at < components.length; at++) {
-                parts.add(new Part(components[at]));
-                erased[at] = components[at].getType();
+            Class<?>[] componentTypes = new Class<?>[components.length];
+            for (int index = 0; index < components.length; index++) {
+                parts.add(new Part(components[index]));
+                componentTypes[index] = components[index].getType();
             }
             constructors = new Constructor<?>[components.length + 1];
-            for (Constructor<?> each : record.getConstructors()) {
-                int count = each.getParameterCount();
-                if (Arrays.equals(each.getParameterTypes(), Arrays.copyOf(erased, count))) {
-                    constructors[count] = each;
+            for (Constructor<?> constructor : record.getConstructors()) {
+                int count = constructor.getParameterCount();
+                if (Arrays.equals(
+                        constructor.getParameterTypes(), Arrays.copyOf(componentTypes, count))) {
+                    constructors[count] = constructor;
                 }
             }
         }
 
         Object read(I in, int count) throws E {
             Object[] values = new Object[count];
-            for (int at = 0; at < count; at++) {
-                values[at] = parts.get(at).encoding().reader().read(in);
+            for (int index = 0; index < count; index++) {
+                values[index] = parts.get(index).encoding().reader().read(in);
             }
             try {
                 return constructors[count].newInstance(values);
@@ -222,8 +226,8 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         }
 
         void write(O out, Object value, int count) throws E {
-            for (int at = 0; at < count; at++) {
-                Part part = parts.get(at);
+            for (int index = 0; index < count; index++) {
+                Part part = parts.get(index);
                 part.encoding().writer().write(out, part.of(value));
             }
         }
@@ -234,7 +238,7 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         private final Type type;
         private final Method accessor;
 
-        /** Looked up at first use: a component that is never encoded needs none. */
+        /** Looked up at first use: a component that is never encoded needs no encoding. */
         private volatile @Nullable Encoding<I, O, E> encoding;
 
         Part(RecordComponent component) {
@@ -243,12 +247,12 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         }
 
         Encoding<I, O, E> encoding() {
-            Encoding<I, O, E> known = encoding;
-            if (known == null) {
-                known = encodingOf(type);
-                encoding = known;
+            Encoding<I, O, E> cachedEncoding = encoding;
+            if (cachedEncoding == null) {
+                cachedEncoding = encodingOf(type);
+                encoding = cachedEncoding;
             }
-            return known;
+            return cachedEncoding;
         }
 
         Object of(Object record) {

@@ -25,9 +25,9 @@ import java.util.function.Function;
  * close it.
  */
 public final class Connection {
-    private final Executor onLoop;
+    private final Executor loopExecutor;
     private final Request.Hello hello;
-    private final Consumer<Response> pushes;
+    private final Consumer<Response> pushListener;
     private final FrameChannel frames;
     private final Conversation<CompletableFuture<Response>> conversation;
     private final CompletableFuture<Response> greeting = new CompletableFuture<>();
@@ -36,50 +36,57 @@ public final class Connection {
     /**
      * Creates a connection on the given event loop.
      *
-     * @param pushes receives unsolicited responses
+     * @param pushListener receives unsolicited responses
      */
-    public Connection(EventLoop loop, Request.Hello hello, Consumer<Response> pushes) {
-        this(task -> runOn(loop, task), hello, pushes, events -> new FrameChannel(loop, events));
+    public Connection(EventLoop loop, Request.Hello hello, Consumer<Response> pushListener) {
+        this(
+                task -> runOn(loop, task),
+                hello,
+                pushListener,
+                events -> new FrameChannel(loop, events));
     }
 
     /**
      * Creates a connection over any channel, such as a simulated one.
      *
-     * @param onLoop runs a task on the channel's loop, directly if the caller is already on that
-     *     loop
+     * @param loopExecutor runs a task on the channel's loop, directly if the caller is already on
+     *     that loop
      */
     public Connection(
-            Executor onLoop,
+            Executor loopExecutor,
             Request.Hello hello,
-            Consumer<Response> pushes,
+            Consumer<Response> pushListener,
             Function<FrameChannel.Listener, FrameChannel> channel) {
-        this.onLoop = onLoop;
+        this.loopExecutor = loopExecutor;
         this.hello = hello;
-        this.pushes = pushes;
+        this.pushListener = pushListener;
         frames = channel.apply(new Events());
         conversation = new Conversation<>(hello);
     }
 
     /**
-     * Starts connecting, and returns the response to Hello.
+     * Starts connecting, and returns the response to {@link Request.Hello}.
      *
      * @param node a bootstrap with the remote address set, but no event loop or handler
      * @param secure adds the TLS handlers, if any
      */
     public CompletableFuture<Response> open(Bootstrap node, Consumer<Channel> secure) {
-        onLoop.execute(() -> frames.connect(node, secure, frames::fail));
+        loopExecutor.execute(() -> frames.connect(node, secure, frames::fail));
         return greeting;
     }
 
-    /** Returns the answer to Hello. */
+    /** Returns the response to {@link Request.Hello}. */
     public CompletableFuture<Response> greeting() {
         return greeting;
     }
 
-    /** Sends a request, whether or not the node understands it. Call it after the Welcome. */
+    /**
+     * Sends a request, whether or not the node understands it. Call this method only after {@link
+     * #greeting()} has completed with a {@link Response.Welcome}.
+     */
     public CompletableFuture<Response> ask(Request request) {
         CompletableFuture<Response> answer = new CompletableFuture<>();
-        onLoop.execute(() -> send(request, answer));
+        loopExecutor.execute(() -> send(request, answer));
         return answer;
     }
 
@@ -96,7 +103,9 @@ public final class Connection {
         }
     }
 
-    /** Returns the protocol state. Its version does not change after the Welcome. */
+    /**
+     * Returns the protocol state. Its version does not change after the {@link Response.Welcome}.
+     */
     public Conversation<?> conversation() {
         return conversation;
     }
@@ -112,7 +121,7 @@ public final class Connection {
 
     /** Closes the connection without waiting. Requests already made are still sent. */
     public void close() {
-        onLoop.execute(
+        loopExecutor.execute(
                 () -> {
                     frames.close();
                     end(new IOException("the connection was closed"));
@@ -152,7 +161,7 @@ public final class Connection {
                 // The node could not read a call id, and is about to close the connection.
                 frames.fail(FailureText.of(refused), null);
             } else if (frame.isPush()) {
-                pushes.accept(response);
+                pushListener.accept(response);
             }
         }
 

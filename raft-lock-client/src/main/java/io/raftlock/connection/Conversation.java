@@ -37,13 +37,17 @@ public final class Conversation<C> {
         version = hello.minVersion();
     }
 
-    /** Returns the agreed version, or the oldest one offered until the node has answered Hello. */
+    /**
+     * Returns the agreed version, or the oldest one offered until the node has answered {@link
+     * Request.Hello}.
+     */
     public int version() {
         return version;
     }
 
     /**
-     * Whether the node supports the request. An unsupported request makes it close the connection.
+     * Whether the node supports the request. An unsupported request makes the node close the
+     * connection.
      */
     public boolean understands(Request request) {
         return request.requiredVersion() <= version;

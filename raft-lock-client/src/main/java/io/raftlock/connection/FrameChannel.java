@@ -35,7 +35,7 @@ public class FrameChannel {
     private final Listener listener;
     private @Nullable Channel channel;
     private @Nullable SslHandler tls;
-    private @Nullable ByteBuf unsent;
+    private @Nullable ByteBuf writeBuffer;
     private @Nullable Throwable failure;
     private boolean hasReceived;
     private boolean isFlushScheduled;
@@ -71,27 +71,27 @@ public class FrameChannel {
         ChannelInitializer<Channel> handlers =
                 new ChannelInitializer<>() {
                     @Override
-                    protected void initChannel(Channel opening) {
-                        channel = opening;
-                        opening.pipeline().addLast(new PortCheck());
-                        secure.accept(opening);
-                        tls = opening.pipeline().get(SslHandler.class);
-                        FramePipeline.addClientHandlers(opening.pipeline());
-                        opening.pipeline().addLast(new Receiver());
+                    protected void initChannel(Channel newChannel) {
+                        channel = newChannel;
+                        newChannel.pipeline().addLast(new PortCheck());
+                        secure.accept(newChannel);
+                        tls = newChannel.pipeline().get(SslHandler.class);
+                        FramePipeline.addClientHandlers(newChannel.pipeline());
+                        newChannel.pipeline().addLast(new Receiver());
                     }
                 };
-        ChannelFuture connecting = node.group(loop).handler(handlers).connect();
-        if (connecting.cause() != null) {
+        ChannelFuture connectFuture = node.group(loop).handler(handlers).connect();
+        if (connectFuture.cause() != null) {
             // After an immediate failure, such as too many open files, listeners would run on
             // another thread.
-            loop.execute(() -> ifUnreachable.accept(connecting.cause()));
+            loop.execute(() -> ifUnreachable.accept(connectFuture.cause()));
             return;
         }
         ChannelFuture unused =
-                connecting.addListener(
-                        done -> {
-                            if (!done.isSuccess()) {
-                                ifUnreachable.accept(done.cause());
+                connectFuture.addListener(
+                        attempt -> {
+                            if (!attempt.isSuccess()) {
+                                ifUnreachable.accept(attempt.cause());
                             } else if (tls == null && !isClosed) {
                                 listener.connected();
                             }
@@ -102,11 +102,11 @@ public class FrameChannel {
         if (isClosed || channel == null) {
             return;
         }
-        if (unsent == null) {
-            unsent = channel.alloc().ioBuffer(INITIAL_BUFFER_BYTES);
+        if (writeBuffer == null) {
+            writeBuffer = channel.alloc().ioBuffer(INITIAL_BUFFER_BYTES);
         }
-        FramePipeline.writeFrame(frame, unsent);
-        if (unsent.readableBytes() > FLUSH_THRESHOLD_BYTES) {
+        FramePipeline.writeFrame(frame, writeBuffer);
+        if (writeBuffer.readableBytes() > FLUSH_THRESHOLD_BYTES) {
             flush();
         } else if (!isFlushScheduled) {
             // Flush after the tasks already queued on the loop, which may have more to send.
@@ -117,8 +117,8 @@ public class FrameChannel {
 
     private void flush() {
         isFlushScheduled = false;
-        ByteBuf frames = unsent;
-        unsent = null;
+        ByteBuf frames = writeBuffer;
+        writeBuffer = null;
         if (frames == null) {
             return;
         }
@@ -173,13 +173,13 @@ public class FrameChannel {
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             hasReceived = true;
             ByteBuf bytes = (ByteBuf) message;
-            String wrongPort = FailureText.ofFirstBytes(bytes, tls != null);
-            if (wrongPort == null) {
+            String wrongPortMessage = FailureText.ofFirstBytes(bytes, tls != null);
+            if (wrongPortMessage == null) {
                 ctx.pipeline().remove(this);
                 ctx.fireChannelRead(bytes);
             } else {
                 bytes.release();
-                fail(wrongPort, null);
+                fail(wrongPortMessage, null);
             }
         }
     }

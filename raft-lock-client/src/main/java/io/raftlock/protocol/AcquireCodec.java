@@ -7,7 +7,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 
 /**
- * Encodes and decodes acquires and take-ups. The options added in version 2 precede the fields of
+ * Encodes and decodes {@link Request.Acquire} and {@link Request.TakeUp}. A <em>plain</em> acquire
+ * is one that protocol version 1 can express. The options added in version 2 precede the fields of
  * version 1.
  */
 final class AcquireCodec {
@@ -26,7 +27,7 @@ final class AcquireCodec {
 
     private static void writePlain(ByteBuf out, Request.Acquire acquire) {
         LockRequest lock = acquire.lock();
-        WireCodec.writeNumbers(out, acquire);
+        WireCodec.writeSessionHeader(out, acquire);
         WireCodec.writeName(out, lock.name());
         out.writeLong(lock.owner());
         // Version 1 reads this byte as a boolean, and treats any nonzero value as true.

@@ -10,8 +10,10 @@ import java.util.List;
  * @param others the locks to acquire atomically with the named one
  * @param isUntimed whether the owner blocks without a timeout until it has the lock. Such waits can
  *     deadlock
- * @param isCached whether the client wants to keep the lock after its use, until it is recalled
- * @param inUse the numbers of the acquires whose cached locks the owner is using while it waits
+ * @param isCached whether the client wants to keep the lock after its use, until the cluster asks
+ *     for it back with a {@link Response.Recall}
+ * @param inUse the request numbers of the acquires whose cached locks the owner is using while it
+ *     waits
  */
 public record AcquireTerms(
         long minHoldMillis,

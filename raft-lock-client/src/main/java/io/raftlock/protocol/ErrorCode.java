@@ -1,6 +1,8 @@
 package io.raftlock.protocol;
 
-/** Why a request was refused. It had no effect. The codes are part of the protocol. */
+/**
+ * Why a request was refused. A refused request has no effect. The codes are part of the protocol.
+ */
 public enum ErrorCode {
     /** Too many requests are in flight. Nothing was proposed; retry a little later. */
     BUSY(1),
@@ -11,7 +13,7 @@ public enum ErrorCode {
     SESSION_EXPIRED(4),
     /**
      * The request is not permitted: the secret is not the session's, the connection is not attached
-     * to it, or its user lacks the right. The message says which.
+     * to the session, or the user lacks the right. The message says which.
      */
     DENIED(5),
     INVALID_NAME(6),
@@ -25,7 +27,10 @@ public enum ErrorCode {
     QUEUE_FULL(11),
     /** The acquire was cancelled before it arrived or while it waited. */
     CANCELLED(12),
-    /** The client has acknowledged the response to this request, which is no longer kept. */
+    /**
+     * The client has acknowledged the response to this request, so the cluster has discarded that
+     * response.
+     */
     ALREADY_COMPLETED(13),
     /** The session has too many unacknowledged responses. */
     TOO_MANY_REQUESTS(14),
@@ -69,10 +74,10 @@ public enum ErrorCode {
      * @throws ProtocolException if no error has this code
      */
     public static ErrorCode of(int code) {
-        ErrorCode found = code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;
-        if (found == null) {
+        ErrorCode error = code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;
+        if (error == null) {
             throw new ProtocolException("unknown error code " + code);
         }
-        return found;
+        return error;
     }
 }

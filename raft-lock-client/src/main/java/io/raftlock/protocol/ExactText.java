@@ -7,7 +7,8 @@ import java.util.Arrays;
 
 /**
  * Converts text to UTF-8 and back without loss. Java's fast conversions replace malformed input;
- * its coders, which can report it, are several times slower for a name.
+ * {@code CharsetEncoder} and {@code CharsetDecoder} can report it, but are several times slower for
+ * a lock name.
  */
 public final class ExactText {
     /** The character that the fast conversion substitutes for malformed bytes. */

@@ -3,20 +3,23 @@ package io.raftlock.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Additional acquire options. They cannot go into {@link AcquireTerms}, whose components are frozen
- * since its release. Adding a constant here is enough to carry an option through the wire, the log
- * and snapshots. Its value is a number, and 0 means that it is not set.
+ * Additional acquire options. They cannot go into {@link AcquireTerms}, whose components cannot
+ * change because that record has been released. Adding a constant here is enough to carry an option
+ * through the wire, the log and snapshots. An option's value is a number, and 0 means that it is
+ * not set.
  */
 public enum ExtraTerm {
     /**
-     * Set to 1 for a cached acquire on behalf of callers queued in the client. It gets spare tokens
-     * even if the lock has waiters, along with a recall.
+     * Set to 1 for a cached acquire on behalf of callers queued in the client. Its {@link
+     * Response.Grant} has spare tokens even if the lock has waiters, in which case the client also
+     * gets a {@link Response.Recall}.
      */
     HAND_OFF(128, 6),
 
     /**
-     * The number of the acquire whose lock the calling thread took last and still holds. This hint
-     * lets the acquire bypass the sets that wait for that thread. Since version 4.
+     * The request number of the acquire whose lock the calling thread took last and still holds.
+     * This hint lets the new acquire bypass lock sets that are waiting for that thread. Since
+     * version 4.
      */
     NESTED_IN(129, 7);
 
@@ -34,12 +37,12 @@ public enum ExtraTerm {
         this.format = format;
     }
 
-    /** The number of its optional field on the wire, and its code on disk. */
+    /** Returns the number of this option's field on the wire, which is also its code on disk. */
     public int field() {
         return field;
     }
 
-    /** The first format of log entries and snapshots that supports it. */
+    /** Returns the first format of log entries and snapshots that supports this option. */
     public int format() {
         return format;
     }

@@ -9,9 +9,9 @@ public record ExtraTerms(SortedMap<ExtraTerm, Long> values) {
     public static final ExtraTerms NONE = new ExtraTerms(new TreeMap<>());
 
     public ExtraTerms {
-        SortedMap<ExtraTerm, Long> set = new TreeMap<>(values);
-        set.values().removeIf(value -> value == 0);
-        values = Collections.unmodifiableSortedMap(set);
+        SortedMap<ExtraTerm, Long> nonZeroValues = new TreeMap<>(values);
+        nonZeroValues.values().removeIf(value -> value == 0);
+        values = Collections.unmodifiableSortedMap(nonZeroValues);
     }
 
     /** Returns the value of the term, or 0 if it is not set. */
@@ -20,16 +20,16 @@ public record ExtraTerms(SortedMap<ExtraTerm, Long> values) {
     }
 
     public ExtraTerms with(ExtraTerm term, long value) {
-        SortedMap<ExtraTerm, Long> changed = new TreeMap<>(values);
-        changed.put(term, value);
-        return new ExtraTerms(changed);
+        SortedMap<ExtraTerm, Long> copy = new TreeMap<>(values);
+        copy.put(term, value);
+        return new ExtraTerms(copy);
     }
 
     public boolean isEmpty() {
         return values.isEmpty();
     }
 
-    /** Returns the first format that supports all these terms; 0 if there are none. */
+    /** Returns the first log format that supports all these terms; 0 if there are none. */
     public int format() {
         return isEmpty() ? 0 : values.keySet().stream().mapToInt(ExtraTerm::format).max().orElse(0);
     }

@@ -17,12 +17,12 @@ public final class FramePipeline {
 
     /** For clients: writes {@link RequestFrame}, reads {@link ResponseFrame}. */
     public static void addClientHandlers(ChannelPipeline pipeline) {
-        pipeline.addLast(frames(), new RequestWriter(), new ResponseReader());
+        pipeline.addLast(newFrameDecoder(), new RequestWriter(), new ResponseReader());
     }
 
     /** For nodes: writes {@link ResponseFrame}, reads {@link RequestFrame}. */
     public static void addServerHandlers(ChannelPipeline pipeline) {
-        pipeline.addLast(frames(), new ResponseWriter(), new RequestReader());
+        pipeline.addLast(newFrameDecoder(), new ResponseWriter(), new RequestReader());
     }
 
     /** Appends the frame with its length prefix. */
@@ -52,7 +52,7 @@ public final class FramePipeline {
         out.setInt(start - LENGTH_BYTES, length);
     }
 
-    private static LengthFieldBasedFrameDecoder frames() {
+    private static LengthFieldBasedFrameDecoder newFrameDecoder() {
         return new LengthFieldBasedFrameDecoder(
                 ProtocolLimits.MAX_FRAME_BYTES + LENGTH_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES);
     }

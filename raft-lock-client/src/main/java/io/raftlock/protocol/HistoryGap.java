@@ -6,7 +6,7 @@ package io.raftlock.protocol;
  *
  * @param afterPosition the start of the range, exclusive
  * @param lastPosition the end of the range, inclusive
- * @param count the count of the missing holds, or 0 if unknown
+ * @param count the number of missing holds, or 0 if unknown
  */
 public record HistoryGap(
         Kind kind,
@@ -20,12 +20,19 @@ public record HistoryGap(
     public enum Kind implements HoldRecord.Coded {
         /** Any hold may be missing: the node was down, fell behind, or could not write. */
         NOT_RECORDED(1),
+        /** Lost holds, deleted because of their age or to free space. */
         DELETED_LOST(2),
+        /** Deleted holds of more than a second. */
         DELETED_LONG(3),
+        /** Deleted holds of up to a second. */
         DELETED_SHORT(4),
+        /** Deleted holds of locks that had more than ten holds a minute. */
         DELETED_BUSY(5),
+        /** Deleted losses of locks that were lost more than ten times a minute. */
         DELETED_OFTEN_LOST(8),
-        /** Short holds beyond the budget. */
+        /**
+         * Holds of up to a second that were only counted, because there were too many to record.
+         */
         COUNTED(6),
         /** Current holds that did not fit into the response. */
         STILL_HELD(7);

@@ -19,7 +19,7 @@ public final class HistoryPages {
 
     /** Returns the addresses of the nodes to ask as well; none if they could add nothing. */
     public static List<String> nodesToAsk(Response.History page) {
-        return unrecorded(page).isEmpty() ? List.of() : page.otherNodes();
+        return unrecordedGaps(page).isEmpty() ? List.of() : page.otherNodes();
     }
 
     /**
@@ -34,32 +34,32 @@ public final class HistoryPages {
         }
         // Neither node has looked beyond its cursor.
         HoldRecord.Id cursor = Collections.max(List.of(page.cursor(), other.cursor()));
-        TreeMap<HoldRecord.Id, HoldRecord> ended = new TreeMap<>(Collections.reverseOrder());
+        TreeMap<HoldRecord.Id, HoldRecord> endedHolds = new TreeMap<>(Collections.reverseOrder());
         for (HoldRecord hold : Stream.of(page, other).flatMap(p -> p.holds().stream()).toList()) {
             if (hold.outcome() != HoldRecord.Outcome.HELD && hold.id().compareTo(cursor) >= 0) {
-                ended.merge(hold.id(), hold, HistoryPages::better);
+                endedHolds.merge(hold.id(), hold, HistoryPages::preferExact);
             }
         }
         List<HoldRecord> holds = new ArrayList<>(page.holds());
         holds.removeIf(hold -> hold.outcome() != HoldRecord.Outcome.HELD);
         for (HoldRecord hold : other.holds()) {
-            // It may be the successor of a hold that only the other node recorded.
+            // A current hold may be the successor of a hold that only the other node recorded.
             if (hold.outcome() == HoldRecord.Outcome.HELD
                     && other.position() >= page.position()
                     && isNew(hold, page)) {
                 holds.add(hold);
             }
         }
-        // A page may exceed the limit, which does not count the hold that follows a token.
-        int room = Math.max(most, page.holds().size());
-        ended.values().stream().limit(room).forEach(holds::add);
+        // A query by token also returns the lock's next hold, so a page may exceed the maximum.
+        int limit = Math.max(most, page.holds().size());
+        endedHolds.values().stream().limit(limit).forEach(holds::add);
         return new Response.History(
                 page.nodeId(),
                 page.nowMillis(),
                 page.position(),
                 holds,
                 gaps(page, other),
-                ended.size() > room ? holds.get(holds.size() - 1).id() : cursor,
+                endedHolds.size() > limit ? holds.get(holds.size() - 1).id() : cursor,
                 page.otherNodes());
     }
 
@@ -69,9 +69,9 @@ public final class HistoryPages {
      */
     public static Response.History withGapsOf(Response.History first, Response.History later) {
         List<HistoryGap> gaps = new ArrayList<>(first.gaps());
-        for (HistoryGap gap : unrecorded(later)) {
-            if (unrecorded(first).stream().noneMatch(known -> known.contains(gap))) {
-                gaps.removeIf(known -> known.kind() == gap.kind() && gap.contains(known));
+        for (HistoryGap gap : unrecordedGaps(later)) {
+            if (unrecordedGaps(first).stream().noneMatch(knownGap -> knownGap.contains(gap))) {
+                gaps.removeIf(knownGap -> knownGap.kind() == gap.kind() && gap.contains(knownGap));
                 gaps.add(gap);
             }
         }
@@ -86,57 +86,58 @@ public final class HistoryPages {
     }
 
     /** Whether the page contains neither this hold nor a current or later hold of its lock. */
-    private static boolean isNew(HoldRecord held, Response.History page) {
+    private static boolean isNew(HoldRecord currentHold, Response.History page) {
         return page.holds().stream()
-                .filter(hold -> hold.name().equals(held.name()))
+                .filter(hold -> hold.name().equals(currentHold.name()))
                 .allMatch(
                         hold ->
                                 hold.outcome() != HoldRecord.Outcome.HELD
-                                        && hold.token() < held.token());
+                                        && hold.token() < currentHold.token());
     }
 
-    private static HoldRecord better(HoldRecord own, HoldRecord other) {
-        return own.isEstimated() && !other.isEstimated() ? other : own;
+    private static HoldRecord preferExact(HoldRecord first, HoldRecord second) {
+        return first.isEstimated() && !second.isEstimated() ? second : first;
     }
 
     private static boolean fillsGap(Response.History other, Response.History page) {
-        return !unrecordedByBoth(page, other).equals(unrecorded(page));
+        return !unrecordedByBoth(page, other).equals(unrecordedGaps(page));
     }
 
     private static List<HistoryGap> gaps(Response.History page, Response.History other) {
-        List<HistoryGap> own = unrecorded(page);
-        Map<Kind, HistoryGap> partial = new EnumMap<>(Kind.class);
+        List<HistoryGap> pageGaps = unrecordedGaps(page);
+        Map<Kind, HistoryGap> gapsByKind = new EnumMap<>(Kind.class);
         Stream.concat(
                         page.gaps().stream(),
-                        other.gaps().stream().filter(gap -> own.stream().anyMatch(gap::overlaps)))
+                        other.gaps().stream()
+                                .filter(gap -> pageGaps.stream().anyMatch(gap::overlaps)))
                 .filter(gap -> gap.kind() != Kind.NOT_RECORDED)
                 .forEach(
                         gap ->
-                                partial.merge(
+                                gapsByKind.merge(
                                         gap.kind(),
                                         gap,
                                         (a, b) -> a.span(b, Math.max(a.count(), b.count()))));
-        return Stream.concat(unrecordedByBoth(page, other).stream(), partial.values().stream())
+        return Stream.concat(unrecordedByBoth(page, other).stream(), gapsByKind.values().stream())
                 .toList();
     }
 
     private static List<HistoryGap> unrecordedByBoth(
             Response.History page, Response.History other) {
-        List<HistoryGap> missing = new ArrayList<>(unrecorded(other));
-        // A follower may lag.
-        missing.add(new HistoryGap(Kind.NOT_RECORDED, other.position(), Long.MAX_VALUE, 0, 0, 0));
-        List<HistoryGap> both = new ArrayList<>();
-        for (HistoryGap own : unrecorded(page)) {
-            for (HistoryGap theirs : missing) {
-                if (own.overlaps(theirs)) {
-                    both.add(own.intersection(theirs));
+        List<HistoryGap> otherGaps = new ArrayList<>(unrecordedGaps(other));
+        // A follower may lag, and has recorded nothing beyond its position.
+        otherGaps.add(new HistoryGap(Kind.NOT_RECORDED, other.position(), Long.MAX_VALUE, 0, 0, 0));
+        List<HistoryGap> commonGaps = new ArrayList<>();
+        for (HistoryGap pageGap : unrecordedGaps(page)) {
+            for (HistoryGap otherGap : otherGaps) {
+                if (pageGap.overlaps(otherGap)) {
+                    commonGaps.add(pageGap.intersection(otherGap));
                 }
             }
         }
-        return both;
+        return commonGaps;
     }
 
-    private static List<HistoryGap> unrecorded(Response.History page) {
+    private static List<HistoryGap> unrecordedGaps(Response.History page) {
         return page.gaps().stream().filter(gap -> gap.kind() == Kind.NOT_RECORDED).toList();
     }
 }

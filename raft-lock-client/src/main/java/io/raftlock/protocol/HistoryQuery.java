@@ -7,7 +7,8 @@ package io.raftlock.protocol;
  * @param sinceMillis selects holds that had not ended by this epoch time
  * @param untilMillis selects holds that had begun by this epoch time
  * @param client the name of a client, its host or its user
- * @param token selects the hold that had this token, and the next one of its lock
+ * @param token selects the hold that had this token, and the next hold of the same lock
+ * @param isLostOnly selects only holds that were {@linkplain HoldRecord.Outcome#isLoss lost}
  */
 public record HistoryQuery(
         String name,

@@ -8,11 +8,14 @@ import java.util.Locale;
  * the epoch in a response; 0 means unknown. Internal, not public API.
  *
  * @param id where the hold ended in the log, or {@link Id#OPEN}
- * @param lastToken above {@code token} if the client cached the lock
- * @param session 0 for a key or a reservation
- * @param user empty without authentication
- * @param forcedBy the user who forced its end, or empty
- * @param reason the reason that this user gave, or empty
+ * @param lastToken the highest token that the holder could have; above {@code token} if the client
+ *     cached the lock
+ * @param session 0 for a Redis key or a reservation
+ * @param user the holder's user name; empty without authentication
+ * @param isEstimated whether the epoch times are estimates, because the responding node never
+ *     learned the wall clock of the leader at the time
+ * @param forcedBy the user who forced the release, or empty
+ * @param reason the reason given for the forced release, or empty
  */
 public record HoldRecord(
         Id id,

@@ -29,10 +29,10 @@ public final class IgnoredCredentials {
      * @param login null if the caller presented only a certificate
      */
     public static Optional<String> warning(@Nullable Login login, Response answer) {
-        boolean isAnyone =
+        boolean isUnauthenticated =
                 answer instanceof Response.Users caller
                         && caller.users().stream().anyMatch(user -> user.name().equals(ANYONE));
-        if (!isAnyone || (login != null && login.user().equals(ANYONE))) {
+        if (!isUnauthenticated || (login != null && login.user().equals(ANYONE))) {
             return Optional.empty();
         }
         // A cluster with users refuses an unknown login, but may serve an unknown certificate.

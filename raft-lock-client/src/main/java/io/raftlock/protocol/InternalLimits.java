@@ -7,12 +7,13 @@ import java.util.List;
  * Page sizes and caps that must not affect any result. The simulation picks tiny values for them.
  * Internal, not public API.
  *
- * @param waitsPerKeepAlive requests that one keep-alive asks about
- * @param recallsPerKeepAlive recalls that its response repeats
- * @param deferredTries non-waiting acquires of cached locks that the leader defers until the
- *     caching clients respond
- * @param expiries expiries of sessions, and of holds, that the leader has in flight
- * @param cachedLocks locks that one client caches
+ * @param waitsPerKeepAlive the maximum number of queued acquires that one keep-alive asks about
+ * @param recallsPerKeepAlive the maximum number of recalls that the response to a keep-alive
+ *     repeats
+ * @param deferredTries the maximum number of non-waiting acquires of cached locks that the leader
+ *     defers until the caching clients respond
+ * @param expiries the maximum number of session and hold expiries that the leader has in flight
+ * @param cachedLocks the maximum number of locks that one client caches
  */
 public record InternalLimits(
         int waitsPerKeepAlive,
@@ -29,7 +30,7 @@ public record InternalLimits(
      */
     public static final int FORCED_RELEASES_KEPT = 128;
 
-    /** Splits request numbers over keep-alives. There is at least one page. */
+    /** Splits request numbers into pages, one for each keep-alive. There is at least one page. */
     public List<List<Long>> pages(List<Long> numbers) {
         List<List<Long>> pages = new ArrayList<>();
         for (int from = 0; from == 0 || from < numbers.size(); from += waitsPerKeepAlive) {

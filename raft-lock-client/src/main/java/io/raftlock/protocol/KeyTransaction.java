@@ -52,7 +52,8 @@ public record KeyTransaction(
     }
 
     /**
-     * Returns the names that the transaction takes if they are free and the guards are satisfied.
+     * Returns the names under which the transaction creates keys, if the names are free and the
+     * guards are satisfied.
      */
     public List<LockName> taken() {
         List<LockName> taken = new ArrayList<>(1);
@@ -64,7 +65,10 @@ public record KeyTransaction(
         return taken;
     }
 
-    /** Whether a test needs protocol version 4 and log format 7. */
+    /**
+     * Whether any test is a {@link Check#VERSION_IS}, which needs protocol version 4 and log format
+     * 7.
+     */
     public boolean comparesVersions() {
         for (Test test : tests) {
             if (test.check() == Check.VERSION_IS) {
@@ -74,7 +78,7 @@ public record KeyTransaction(
         return false;
     }
 
-    /** A condition on one name. */
+    /** A condition on one name, whose index in the transaction's names is {@code key}. */
     public record Test(int key, Check check, Bytes value, long millis) {
         public Test {
             require(key >= 0 && value.length() <= MAX_VALUE_BYTES);
@@ -93,7 +97,10 @@ public record KeyTransaction(
         VALUE_STARTS_WITH(4),
         /** The key has an expiry, and its TTL is less than the test's {@code millis}. */
         TTL_BELOW(5),
-        /** See {@link KeyVersion#toTest}. Since version 4 and log format 7. */
+        /**
+         * The key has a given token and deadline; see {@link KeyVersion#toTest}. Since version 4
+         * and log format 7.
+         */
         VERSION_IS(6);
 
         private final int code;

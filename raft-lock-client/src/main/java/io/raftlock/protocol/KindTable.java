@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
-/** Finds the kind of a message by its code or by its record. Immutable. */
+/** Finds the kind of a message by its code or by its record class. Immutable. */
 public final class KindTable<K extends Enum<K>> {
     private static final int CODES = 256;
 

@@ -6,7 +6,7 @@ import java.util.function.ToLongFunction;
 /**
  * A lock's activity over the last few minutes. Internal, not public API.
  *
- * @param failedTries non-waiting acquires that found it held, plus abandoned waits
+ * @param failedTries non-waiting acquires that found the lock held, plus abandoned waits
  * @param waitedMillis the total wait time of all its waiters
  */
 public record LockActivity(LockName name, long grants, long failedTries, long waitedMillis) {

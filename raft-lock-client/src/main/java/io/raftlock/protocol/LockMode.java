@@ -2,7 +2,8 @@ package io.raftlock.protocol;
 
 /**
  * How a hold shares its lock with others. Each lock has a number of permits, and a hold takes some
- * of them: all permits of a mutex, one or all of a read-write lock.
+ * of them: a mutex has a single permit; a reader takes one permit of a read-write lock, and a
+ * writer takes all.
  *
  * @param permits the permits that the hold takes
  * @param limit the lock's total number of permits; the same in all requests for one lock. For a
@@ -22,7 +23,7 @@ public record LockMode(Kind kind, int permits, int limit) {
      * @throws IllegalArgumentException if the permits or the limit are invalid for the kind
      */
     public LockMode {
-        boolean isPossible =
+        boolean isValid =
                 switch (kind) {
                     case MUTEX -> permits == 1 && limit == 1;
                     case READ_WRITE ->
@@ -34,7 +35,7 @@ public record LockMode(Kind kind, int permits, int limit) {
                                     && limit > 0
                                     && limit <= MAX_PERMITS;
                 };
-        if (!isPossible) {
+        if (!isValid) {
             throw new IllegalArgumentException(
                     "a lock of kind %s has no hold of %d of %d permits"
                             .formatted(kind, permits, limit));

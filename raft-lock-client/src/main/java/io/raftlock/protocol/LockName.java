@@ -24,39 +24,39 @@ public record LockName(String value) implements Comparable<LockName> {
         }
         // Checked before encoding, so that a name of many megabytes is refused cheaply.
         if (value.length() > ProtocolLimits.MAX_NAME_BYTES) {
-            throw new IllegalArgumentException(tooLong(value.length() + " characters"));
+            throw new IllegalArgumentException(tooLongMessage(value.length() + " characters"));
         }
-        int at = 0;
-        while (at < value.length()) {
-            int codePoint = value.codePointAt(at);
-            requirePlain(codePoint, at);
-            at += Character.charCount(codePoint);
+        int index = 0;
+        while (index < value.length()) {
+            int codePoint = value.codePointAt(index);
+            checkCodePoint(codePoint, index);
+            index += Character.charCount(codePoint);
         }
         if (value.length() > ProtocolLimits.MAX_NAME_BYTES / MAX_BYTES_PER_CHAR) {
-            requireShort(value.getBytes(StandardCharsets.UTF_8).length);
+            checkLength(value.getBytes(StandardCharsets.UTF_8).length);
         }
     }
 
-    private static void requirePlain(int codePoint, int at) {
+    private static void checkCodePoint(int codePoint, int index) {
         if (Character.isISOControl(codePoint)) {
             throw new IllegalArgumentException(
                     "a lock name must not contain control characters, but this one has U+%04X at %d"
-                            .formatted(codePoint, at));
+                            .formatted(codePoint, index));
         }
         if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
             throw new IllegalArgumentException(
                     "a lock name must be well-formed text, but this one has an unpaired surrogate at "
-                            + at);
+                            + index);
         }
     }
 
-    private static void requireShort(int bytes) {
+    private static void checkLength(int bytes) {
         if (bytes > ProtocolLimits.MAX_NAME_BYTES) {
-            throw new IllegalArgumentException(tooLong(bytes + " bytes"));
+            throw new IllegalArgumentException(tooLongMessage(bytes + " bytes"));
         }
     }
 
-    private static String tooLong(String length) {
+    private static String tooLongMessage(String length) {
         return "a lock name must be at most %d bytes of UTF-8, but this one has %s"
                 .formatted(ProtocolLimits.MAX_NAME_BYTES, length);
     }

@@ -3,7 +3,7 @@ package io.raftlock.protocol;
 /**
  * A holder or waiter of a lock.
  *
- * @param token the token of the hold; 0 for one that waits
+ * @param token the token of the hold; 0 for a waiter
  * @param session the session of the owner; 0 if the lock is reserved, so that nobody holds it
  * @param client the client that opened the session
  * @param metadata the metadata of the acquire
@@ -40,8 +40,8 @@ public record LockParty(
         return lastToken > token;
     }
 
-    LockParty upTo(long last) {
+    LockParty withLastToken(long newLastToken) {
         return new LockParty(
-                token, session, client, metadata, permits, sinceMillis, untilMillis, last);
+                token, session, client, metadata, permits, sinceMillis, untilMillis, newLastToken);
     }
 }

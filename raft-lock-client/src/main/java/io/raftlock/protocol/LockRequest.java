@@ -24,7 +24,7 @@ public record LockRequest(
         this(name, owner, maxHoldMillis, metadata, LockMode.MUTEX);
     }
 
-    /** Creates a request without further terms. */
+    /** Creates a request with no {@link AcquireTerms}. */
     public LockRequest(
             LockName name, long owner, long maxHoldMillis, String metadata, LockMode mode) {
         this(name, owner, maxHoldMillis, metadata, mode, AcquireTerms.NONE);
@@ -57,8 +57,9 @@ public record LockRequest(
     }
 
     /**
-     * Returns a copy for a take-up that inherits the minimum hold of its reservation. A take-up
-     * never waits, so the untimed flag is reused for this; older clients never set it.
+     * Returns a copy for a {@link Request.TakeUp} that inherits the minimum hold of its
+     * reservation. A take-up never waits, so the untimed flag is reused for this; older clients
+     * never set it.
      */
     public LockRequest keepingMinHold() {
         return withUntimed(true);
@@ -77,12 +78,12 @@ public record LockRequest(
 
     /** Returns a copy with the given caching options; see {@link AcquireTerms}. */
     public LockRequest withCaching(boolean isCached, List<Long> inUse) {
-        boolean staysWithout = !isCached && inUse.isEmpty() && !terms.hasCaching();
-        return staysWithout ? this : with(terms.withCaching(isCached, inUse));
+        boolean isUnchanged = !isCached && inUse.isEmpty() && !terms.hasCaching();
+        return isUnchanged ? this : with(terms.withCaching(isCached, inUse));
     }
 
-    private LockRequest with(AcquireTerms other) {
-        return new LockRequest(name, owner, maxHoldMillis, metadata, mode, other);
+    private LockRequest with(AcquireTerms newTerms) {
+        return new LockRequest(name, owner, maxHoldMillis, metadata, mode, newTerms);
     }
 
     /** Whether protocol version 1 can express this request. */

@@ -3,11 +3,14 @@ package io.raftlock.protocol;
 /** A node's membership status. The codes are part of the protocol. */
 public enum MemberState {
     VOTER(1),
-    /** Its node has to be started with an empty disk, or with its new addresses. */
+    /**
+     * The cluster is waiting for the member's node to be started with an empty disk, or with its
+     * new addresses.
+     */
     AWAITED(2),
-    /** Catches up without a vote. */
+    /** The member is catching up, and cannot vote yet. */
     JOINING(3),
-    /** Is about to lose its vote. */
+    /** The member is about to lose its vote. */
     LEAVING(4);
 
     private final int code;

@@ -15,6 +15,6 @@ public sealed interface MembershipChange {
      */
     record Replace(String id, MemberAddresses by) implements MembershipChange {}
 
-    /** The member with that id keeps its disk, and gets new addresses. */
+    /** The member with the given id keeps its disk, and gets new addresses. */
     record Update(MemberAddresses member) implements MembershipChange {}
 }

@@ -12,9 +12,9 @@ public final class MessageCodec {
     public static void encode(RequestFrame frame, ByteBuf out) {
         Request request = frame.request();
         ExtraTerms extras = ExtraTerms.NONE;
-        if (request instanceof Request.AcquireWithExtras with) {
-            request = with.acquire();
-            extras = with.extras();
+        if (request instanceof Request.AcquireWithExtras extendedAcquire) {
+            request = extendedAcquire.acquire();
+            extras = extendedAcquire.extras();
         }
         out.writeByte(request.kind().code());
         out.writeShort(frame.group());

@@ -11,17 +11,18 @@ import org.jspecify.annotations.Nullable;
  * The optional fields of version 2 at the end of a frame: number (1 byte), length (2 bytes), value.
  * Numbers are above 0 and ascend.
  *
- * @param field1 in a request, the membership version that the client knows; in a response, the
- *     members; null if absent
- * @param field2 the login of a {@link Request.Hello}; null if absent
- * @param field3 see {@link RecallCodec}; null if absent
+ * @param membersField field 1: in a request, the membership version that the client knows; in a
+ *     response, the members; null if absent
+ * @param loginField field 2: the login of a {@link Request.Hello}; null if absent
+ * @param recallField field 3: data about cached locks, encoded by {@link RecallCodec}; null if
+ *     absent
  * @param extras the known fields numbered {@link #FIRST_REQUIRED} or higher
  * @param firstUnsupported the first required field that the reader does not know, or 0
  */
 record OptionalFields(
-        @Nullable ByteBuf field1,
-        @Nullable ByteBuf field2,
-        @Nullable ByteBuf field3,
+        @Nullable ByteBuf membersField,
+        @Nullable ByteBuf loginField,
+        @Nullable ByteBuf recallField,
         ExtraTerms extras,
         int firstUnsupported) {
     /** A reader skips unknown fields below this number, and must know all others. */
@@ -83,75 +84,80 @@ record OptionalFields(
         if (!in.isReadable()) {
             return NONE;
         }
-        ByteBuf field1 = null;
-        ByteBuf field2 = null;
-        ByteBuf field3 = null;
+        ByteBuf membersField = null;
+        ByteBuf loginField = null;
+        ByteBuf recallField = null;
         ExtraTerms extras = ExtraTerms.NONE;
         int firstUnsupported = 0;
-        int last = 0;
+        int previousNumber = 0;
         while (in.isReadable()) {
             int number = in.readUnsignedByte();
-            if (number <= last) {
+            if (number <= previousNumber) {
                 throw new ProtocolException(
-                        "optional fields out of order: %d after %d".formatted(number, last));
+                        "optional fields out of order: %d after %d"
+                                .formatted(number, previousNumber));
             }
             ByteBuf value = in.readSlice(in.readUnsignedShort());
             ExtraTerm term = number < FIRST_REQUIRED ? null : ExtraTerm.find(number);
             if (number == 1) {
-                field1 = value;
+                membersField = value;
             } else if (number == 2) {
-                field2 = value;
+                loginField = value;
             } else if (number == RecallCodec.FIELD) {
-                field3 = value;
+                recallField = value;
             } else if (term != null) {
                 extras = extras.with(term, value.readLong());
                 requireEnd(value);
             } else if (firstUnsupported == 0 && number >= FIRST_REQUIRED) {
                 firstUnsupported = number;
             }
-            last = number;
+            previousNumber = number;
         }
-        return new OptionalFields(field1, field2, field3, extras, firstUnsupported);
+        return new OptionalFields(membersField, loginField, recallField, extras, firstUnsupported);
     }
 
     /** Returns the membership version in a request, or {@link RequestFrame#NOT_ASKED}. */
     long knownMembers() {
-        if (field1 == null) {
+        if (membersField == null) {
             return RequestFrame.NOT_ASKED;
         }
-        long version = field1.readLong();
-        requireEnd(field1);
+        long version = membersField.readLong();
+        requireEnd(membersField);
         return version;
     }
 
     /** Returns the response with these fields merged in. */
     Response addTo(Response response) {
-        return field3 == null ? response : RecallCodec.readField(field3, response);
+        return recallField == null ? response : RecallCodec.readField(recallField, response);
     }
 
     /** Returns the request with these fields merged in. */
     Request addTo(Request request) {
-        if (field2 == null || !(request instanceof Request.Hello hello)) {
-            Request read = field3 == null ? request : RecallCodec.readField(field3, request);
-            return read instanceof Request.Acquire acquire ? extras.addTo(acquire) : read;
+        if (loginField == null || !(request instanceof Request.Hello hello)) {
+            Request mergedRequest =
+                    recallField == null ? request : RecallCodec.readField(recallField, request);
+            return mergedRequest instanceof Request.Acquire acquire
+                    ? extras.addTo(acquire)
+                    : mergedRequest;
         }
-        Login login = WIRE.read(field2, Login.class);
-        requireEnd(field2);
+        Login login = WIRE.read(loginField, Login.class);
+        requireEnd(loginField);
         return new Request.Hello(hello.minVersion(), hello.maxVersion(), login);
     }
 
     /** Returns the members in a response, or null. */
     @Nullable ClientAddresses members() {
-        if (field1 == null) {
+        if (membersField == null) {
             return null;
         }
-        long version = field1.readLong();
+        long version = membersField.readLong();
         ClientAddresses members =
                 new ClientAddresses(
                         version,
                         WIRE.readList(
-                                field1, address -> WireCodec.readText(address, MAX_ADDRESS_BYTES)));
-        requireEnd(field1);
+                                membersField,
+                                address -> WireCodec.readText(address, MAX_ADDRESS_BYTES)));
+        requireEnd(membersField);
         return members;
     }
 

@@ -8,7 +8,7 @@ package io.raftlock.protocol;
  * @param most the limit: at least 0, or {@link #UNLIMITED}
  */
 public record Quota(Scope scope, String name, Resource resource, int most) {
-    /** Setting this removes a quota. */
+    /** Setting this limit removes a quota. */
     public static final int UNLIMITED = Integer.MAX_VALUE;
 
     /** What a quota applies to. The codes are part of the protocol and of the log format. */

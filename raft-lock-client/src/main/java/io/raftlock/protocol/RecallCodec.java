@@ -53,11 +53,12 @@ final class RecallCodec {
                     out,
                     FIELD,
                     () -> out.writeLong(grant.firstSpare()).writeInt(grant.spareTokens()));
-        } else if (response instanceof Response.KeptAlive kept && !kept.recalled().isEmpty()) {
+        } else if (response instanceof Response.KeptAlive keptAlive
+                && !keptAlive.recalled().isEmpty()) {
             OptionalFields.append(
-                    out, FIELD, () -> WIRE.writeList(out, kept.recalled(), WIRE::write));
-        } else if (response instanceof Response.LockHeld held && held.isCached()) {
-            OptionalFields.append(out, FIELD, () -> out.writeLong(held.lastToken()));
+                    out, FIELD, () -> WIRE.writeList(out, keptAlive.recalled(), WIRE::write));
+        } else if (response instanceof Response.LockHeld lockHeld && lockHeld.isCached()) {
+            OptionalFields.append(out, FIELD, () -> out.writeLong(lockHeld.lastToken()));
         } else if (response instanceof Response.LockDetails lock
                 && lock.holders().size() == 1
                 && lock.holders().get(0).isCached()) {
@@ -79,20 +80,20 @@ final class RecallCodec {
                             in.readInt()),
                     granted.clockMillis());
         }
-        if (response instanceof Response.KeptAlive kept) {
+        if (response instanceof Response.KeptAlive keptAlive) {
             return new Response.KeptAlive(
-                    kept.clockMillis(),
-                    kept.grants(),
-                    kept.gone(),
+                    keptAlive.clockMillis(),
+                    keptAlive.grants(),
+                    keptAlive.gone(),
                     WIRE.readList(in, each -> WIRE.read(each, Response.Recall.class)));
         }
-        if (response instanceof Response.LockHeld held) {
+        if (response instanceof Response.LockHeld lockHeld) {
             return new Response.LockHeld(
-                    held.token(),
-                    held.session(),
-                    held.client(),
-                    held.metadata(),
-                    held.waiters(),
+                    lockHeld.token(),
+                    lockHeld.session(),
+                    lockHeld.client(),
+                    lockHeld.metadata(),
+                    lockHeld.waiters(),
                     in.readLong());
         }
         if (response instanceof Response.LockDetails lock && lock.holders().size() == 1) {
@@ -100,7 +101,7 @@ final class RecallCodec {
                     lock.lockKind(),
                     lock.limit(),
                     lock.clockMillis(),
-                    List.of(lock.holders().get(0).upTo(in.readLong())),
+                    List.of(lock.holders().get(0).withLastToken(in.readLong())),
                     lock.holderCount(),
                     lock.waiters(),
                     lock.waiterCount());

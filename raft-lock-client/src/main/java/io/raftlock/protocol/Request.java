@@ -28,12 +28,13 @@ public sealed interface Request {
 
     /**
      * Attaches this connection to the session: from now on it acts for the session and receives its
-     * pushes.
+     * pushes, the messages that a node sends without a request.
      */
     record Attach(SessionId session, SessionSecret secret) implements Request {}
 
     /**
-     * Ends the session with all its holds and waits. Needs no attached connection and no number.
+     * Ends the session with all its holds and waits. Needs no attached connection and no request
+     * number.
      */
     record CloseSession(SessionId session, SessionSecret secret) implements Request {}
 
@@ -63,7 +64,7 @@ public sealed interface Request {
             implements Numbered {
         /**
          * Creates an acquire of a mutex from the components that this record had in the first
-         * release. Their accessors are kept too.
+         * release. This constructor and their accessors remain for compatibility.
          */
         public Acquire(
                 SessionId session,
@@ -150,7 +151,10 @@ public sealed interface Request {
         }
     }
 
-    /** Cancels the acquire with that number, whether it waits, holds, or has yet to arrive. */
+    /**
+     * Cancels the acquire numbered {@code acquireNumber}, whether it is queued, has been granted,
+     * or has yet to arrive.
+     */
     record CancelAcquire(SessionId session, long number, long answeredUpTo, long acquireNumber)
             implements Numbered {
         @Override
@@ -314,7 +318,7 @@ public sealed interface Request {
     record ListUsers(String secret, String after) implements Administrative {}
 
     /**
-     * Asks for new spare tokens of a cached lock. Since version 2.
+     * Asks for more spare tokens for a cached lock; see {@link Response.Grant}. Since version 2.
      *
      * @param token the token with which the lock was granted
      */
@@ -333,8 +337,8 @@ public sealed interface Request {
     }
 
     /**
-     * Answers a recall: the cached lock is in use, and will be released afterwards. Since version
-     * 2.
+     * Answers a {@link Response.Recall}: the cached lock is in use, and will be released
+     * afterwards. Since version 2.
      */
     record InUse(SessionId session, LockName name) implements Request {}
 
@@ -455,7 +459,7 @@ public sealed interface Request {
     /**
      * Deletes a latch, or the number of permits that a resize has set. Since version 3.
      *
-     * @param of {@link LockMode.Kind#LATCH} or {@link LockMode.Kind#SEMAPHORE}
+     * @param of what to delete: {@link LockMode.Kind#LATCH} or {@link LockMode.Kind#SEMAPHORE}
      */
     record Delete(
             SessionId session, long number, long answeredUpTo, LockName name, LockMode.Kind of)
@@ -517,8 +521,8 @@ public sealed interface Request {
     record CallerLeft(SessionId session, long acquireNumber) implements Request {}
 
     /**
-     * Raises the log format to the newest, even if a member holds it back. Safe to retry. Since
-     * version 4. Internal, not public API.
+     * Raises the log format to the newest, even if a member limits it with {@code hold-format}.
+     * Safe to retry. Since version 4. Internal, not public API.
      */
     record FinalizeUpgrade(String secret) implements Administrative {}
 
@@ -527,7 +531,8 @@ public sealed interface Request {
      *
      * @param cursor the cursor from the previous page, or {@link HoldRecord.Id#OPEN} for the first
      * @param most the maximum number of ended holds on the page, at least 1
-     * @param mayFollowerAnswer set to fill the gaps in the leader's response
+     * @param mayFollowerAnswer whether a follower may respond; set when asking other nodes to fill
+     *     the gaps in the leader's response
      */
     record ReadHistory(
             String secret,
@@ -541,13 +546,18 @@ public sealed interface Request {
         }
     }
 
-    /** Asks for the busiest locks. Since version 4. Internal, not public API. */
+    /**
+     * Asks for the busiest locks. Since version 4. Internal, not public API.
+     *
+     * @param by the measure by which the locks are ranked
+     * @param most the maximum number of locks
+     */
     record ListBusiest(String secret, String prefix, LockActivity.Measure by, int most)
             implements Inspection {}
 
     /**
      * Lists the locks that a session holds or waits for, as many as fit into a {@link
-     * Response.Waits}. Each has one hold or one wait of that session. Since version 3.
+     * Response.Waits}. Each entry has one hold or one wait of that session. Since version 3.
      */
     record ListLocksOfSession(String secret, SessionId session) implements Inspection {}
 
@@ -566,8 +576,9 @@ public sealed interface Request {
     }
 
     /**
-     * A {@link Transact} of which no earlier attempt can have taken effect. If it would change
-     * nothing, the leader may answer without the log. Since version 4. Internal, not public API.
+     * A {@link Transact} with the guarantee that no earlier attempt has taken effect. If it would
+     * change nothing, the leader may answer without writing to the log. Since version 4. Internal,
+     * not public API.
      */
     record FirstAttempt(Transact request) implements Request {}
 
@@ -593,8 +604,8 @@ public sealed interface Request {
     }
 
     /**
-     * A request for administrators: users with that right, and whoever knows the nodes' {@code
-     * admin-secret}.
+     * A request for administrators: users with {@link Right#ADMINISTER_ALL}, and whoever knows the
+     * nodes' {@code admin-secret}.
      */
     sealed interface Administrative extends Request {
         String secret();
@@ -609,6 +620,7 @@ public sealed interface Request {
 
         long number();
 
+        /** Returns the request number up to which the client acknowledges all responses. */
         long answeredUpTo();
 
         Operation operation();

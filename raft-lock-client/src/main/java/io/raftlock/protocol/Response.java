@@ -3,9 +3,10 @@ package io.raftlock.protocol;
 import java.util.List;
 
 /**
- * A message from a node: the answer to a request, or a push, which has call id 0. An answer has one
- * of three outcomes: done; refused without effect ({@link Refused}, {@link NotLeader}); or unknown
- * ({@link Unknown}), in which case the client retries with the same number.
+ * A message from a node: the answer to a request, or a <em>push</em>, which is unsolicited and has
+ * call id 0. An answer has one of three outcomes: done; refused without effect ({@link Refused},
+ * {@link NotLeader}); or unknown ({@link Unknown}), in which case the client retries with the same
+ * request number.
  *
  * <p>Times named {@code clockMillis} and {@code deadlineMillis} are on the cluster clock, which is
  * independent of any wall clock. A deadline of 0 means that there is none.
@@ -28,7 +29,8 @@ public sealed interface Response {
      * acquires are no longer waiting, because they are granted or gone (ended, cancelled or never
      * seen). Forcibly released holds are reported as gone even if they were not queried.
      *
-     * @param recalled the recalls of current holds, repeated. Since version 2
+     * @param recalled the recalls of current holds, repeated in case a push was lost. Since version
+     *     2
      */
     record KeptAlive(long clockMillis, List<Grant> grants, List<Long> gone, List<Recall> recalled)
             implements Response {
@@ -44,9 +46,10 @@ public sealed interface Response {
     }
 
     /**
-     * A hold: the number of its acquire, its token and its deadline.
+     * A hold: the request number of its acquire, its token and its deadline. A client that caches
+     * the lock reacquires it locally, each time with the next of the grant's <em>spare tokens</em>.
      *
-     * @param firstSpare the first token for reacquiring a cached lock. Only in {@link Granted}
+     * @param firstSpare the first spare token. Only in {@link Granted}
      * @param spareTokens the number of spare tokens; if 0, the client must not cache the lock
      */
     record Grant(long number, long token, long deadlineMillis, long firstSpare, int spareTokens) {
@@ -61,7 +64,7 @@ public sealed interface Response {
     /** The acquire waits. The head of the queue has position 1. */
     record Queued(int position) implements Response {}
 
-    /** The acquire neither waits nor holds, and never will. */
+    /** The acquire is cancelled: it is neither queued nor granted, and never will be. */
     record Cancelled() implements Response {}
 
     record Released() implements Response {}
@@ -112,7 +115,8 @@ public sealed interface Response {
      * @param client the client that opened the session of the holder
      * @param metadata the metadata of the acquire
      * @param waiters the number of waiters
-     * @param lastToken as in {@link LockParty}
+     * @param lastToken the highest token that the holder can have; above {@code token} if it caches
+     *     the lock
      */
     record LockHeld(
             long token,
@@ -131,7 +135,7 @@ public sealed interface Response {
             this(token, session, client, metadata, waiters, token);
         }
 
-        /** As in {@link LockParty}. */
+        /** Whether the holder's client caches the lock. */
         public boolean isCached() {
             return lastToken > token;
         }
@@ -232,8 +236,10 @@ public sealed interface Response {
     }
 
     /**
-     * Push: the hold of the acquire with this number is recalled.
+     * Push: asks the client to give up a hold, because the lock is cached and wanted elsewhere, or
+     * is being released by force.
      *
+     * @param number the request number of the hold's acquire
      * @param graceMillis the revocation grace period, after which the hold is lost; 0 for an
      *     ordinary recall of a cached lock
      * @param reason the reason that the operator gave; empty in the answer to a keep-alive
@@ -289,7 +295,8 @@ public sealed interface Response {
     record Exposure(String text) implements Response {}
 
     /**
-     * Push: the cluster has ended the wait of that acquire without granting it. Since version 3.
+     * Push: the cluster has ended the wait of the acquire with this request number, without
+     * granting the lock. Since version 3.
      */
     record WaitRefused(long number, Refused why) implements Response {}
 
@@ -322,7 +329,8 @@ public sealed interface Response {
     /**
      * A member as one node sees it.
      *
-     * @param isReachable whether it answers that node as a member of the same cluster
+     * @param isReachable whether the member answers the reporting node as a member of the same
+     *     cluster
      * @param configuredClient the client address in the member's own configuration; empty if
      *     unknown
      */
@@ -339,7 +347,8 @@ public sealed interface Response {
      *     restart
      * @param format the format of the log, as far as the node has applied it
      * @param newestFormat the newest format that the node can read
-     * @param isFormatHeld whether the node knows of a member that holds the format below the newest
+     * @param isFormatHeld whether the node knows of a member whose {@code hold-format} setting
+     *     keeps the format below the newest
      */
     record NodeInfo(
             String version,
@@ -353,7 +362,8 @@ public sealed interface Response {
      * Whether the cluster can grant locks, as one node sees it. Since version 4. Internal, not
      * public API.
      *
-     * @param obstacle why it cannot, other than the restore grace period; or empty
+     * @param obstacle what prevents grants, apart from the restore grace period; empty if nothing
+     *     does
      * @param graceLeftMillis the remainder of the restore grace period, or 0
      * @param behind the ids of the voters that are reachable, but stalled or far behind
      * @param appliedIndex the node's current applied index. The one in {@link NodeStatus} is only

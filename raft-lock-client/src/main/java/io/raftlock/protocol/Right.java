@@ -54,11 +54,11 @@ public record Right(Action action, String prefix) {
     }
 
     /**
-     * Whether it allows the action.
+     * Whether this right allows the action.
      *
      * @param lock the name of a lock, or empty for the cluster itself
      */
-    public boolean allows(Action wanted, String lock) {
-        return action.includes(wanted) && lock.startsWith(prefix);
+    public boolean allows(Action requestedAction, String lock) {
+        return action.includes(requestedAction) && lock.startsWith(prefix);
     }
 }

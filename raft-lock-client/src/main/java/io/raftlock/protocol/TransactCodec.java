@@ -19,7 +19,7 @@ final class TransactCodec {
 
     static void write(ByteBuf out, Request.Transact request) {
         KeyTransaction transaction = request.transaction();
-        WireCodec.writeNumbers(out, request);
+        WireCodec.writeSessionHeader(out, request);
         WIRE.writeList(out, transaction.keys(), WireCodec::writeName);
         WIRE.writeList(out, transaction.tests(), TransactCodec::writeTest);
         WIRE.writeList(out, transaction.steps(), TransactCodec::writeStep);

@@ -25,7 +25,10 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
 
     private static final int MAX_LIST = 65_535;
 
-    /** In {@link Response.LockDetails}, the last token of a party is an optional field. */
+    /**
+     * How many components of a {@link LockParty} are in the body of {@link Response.LockDetails}.
+     * The remaining one, {@code lastToken}, is sent as an optional field.
+     */
     private static final int PARTY_COMPONENTS = 7;
 
     private WireCodec() {
@@ -160,8 +163,10 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
     }
 
     @Override
-    protected ProtocolException invalid(String why, @Nullable Throwable cause) {
-        return cause == null ? new ProtocolException(why) : new ProtocolException(why, cause);
+    protected ProtocolException invalid(String message, @Nullable Throwable cause) {
+        return cause == null
+                ? new ProtocolException(message)
+                : new ProtocolException(message, cause);
     }
 
     // -- text
@@ -247,13 +252,13 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
         return new Response.Welcome(in.readUnsignedShort(), readText(in));
     }
 
-    static void writeNumbers(ByteBuf out, Request.Numbered request) {
+    static void writeSessionHeader(ByteBuf out, Request.Numbered request) {
         out.writeLong(request.session().value());
         out.writeLong(request.number()).writeLong(request.answeredUpTo());
     }
 
     private static void writeRelease(ByteBuf out, Request.Release release) {
-        writeNumbers(out, release);
+        writeSessionHeader(out, release);
         writeName(out, release.name());
         out.writeLong(release.owner()).writeLong(release.token());
     }

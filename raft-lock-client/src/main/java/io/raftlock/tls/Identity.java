@@ -26,20 +26,20 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
      *     certificate
      */
     public static Identity read(Path certificate, Path key) {
-        Identity read =
+        Identity identity =
                 new Identity(
                         new PemFile(key).privateKey(), new PemFile(certificate).certificates());
-        if (!read.keyMatchesCertificate(key)) {
+        if (!identity.keyMatchesCertificate(key)) {
             throw new IllegalArgumentException(
                     "%s is not the key of the certificate in %s: replace both files"
                             .formatted(key, certificate));
         }
-        return read;
+        return identity;
     }
 
     private boolean keyMatchesCertificate(Path keyFile) {
         Signature signature;
-        byte[] signed;
+        byte[] signatureBytes;
         try {
             signature =
                     Signature.getInstance(
@@ -50,7 +50,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
                             });
             signature.initSign(key);
             signature.update(SAMPLE);
-            signed = signature.sign();
+            signatureBytes = signature.sign();
         } catch (GeneralSecurityException unsupported) {
             throw new IllegalArgumentException(
                     "%s has a key that cannot sign (%s): use RSA, EdDSA, P-256, P-384 or P-521"
@@ -60,7 +60,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
         try {
             signature.initVerify(chain.get(0).getPublicKey());
             signature.update(SAMPLE);
-            return signature.verify(signed);
+            return signature.verify(signatureBytes);
         } catch (GeneralSecurityException differentKeyType) {
             return false;
         }

@@ -28,8 +28,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * the peer, as in "has a certificate that expired on ...".
  */
 public final class PeerTrust extends X509ExtendedTrustManager {
-    private static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
-    private static final String ANY_USE = "2.5.29.37.0";
+    private static final String SERVER_AUTH_OID = "1.3.6.1.5.5.7.3.1";
+    private static final String ANY_USAGE_OID = "2.5.29.37.0";
 
     /**
      * The authentication type passed to the JDK. TLS 1.3 cipher suites do not depend on the key
@@ -37,19 +37,19 @@ public final class PeerTrust extends X509ExtendedTrustManager {
      */
     private static final String ANY_KEY = "UNKNOWN";
 
-    /** What a caller's certificate must be issued for. */
-    private enum Callers {
+    /** Who may connect, which determines the extended key usage that their certificates need. */
+    private enum CallerKind {
         CLIENTS,
         NODES,
         NODES_WITH_OPTIONAL_USAGE
     }
 
     private final X509ExtendedTrustManager authorities;
-    private final Callers callers;
+    private final CallerKind callerKind;
 
-    private PeerTrust(X509ExtendedTrustManager authorities, Callers callers) {
+    private PeerTrust(X509ExtendedTrustManager authorities, CallerKind callerKind) {
         this.authorities = authorities;
-        this.callers = callers;
+        this.callerKind = callerKind;
     }
 
     /** Returns a trust manager that accepts certificates issued by these CAs. */
@@ -60,7 +60,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
             for (X509Certificate each : authorities) {
                 store.setCertificateEntry("authority-" + store.size(), each);
             }
-            return new PeerTrust(manager(store), Callers.CLIENTS);
+            return new PeerTrust(manager(store), CallerKind.CLIENTS);
         } catch (GeneralSecurityException | IOException impossible) {
             throw new IllegalStateException("a key store in memory", impossible);
         }
@@ -69,7 +69,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     /** Returns a trust manager that uses the JVM's default or configured trust store. */
     public static PeerTrust ofPlatform() {
         try {
-            return new PeerTrust(manager(null), Callers.CLIENTS);
+            return new PeerTrust(manager(null), CallerKind.CLIENTS);
         } catch (GeneralSecurityException unusable) {
             throw new IllegalArgumentException(
                     "the JVM's trust store cannot be used: " + unusable.getMessage(), unusable);
@@ -82,8 +82,8 @@ public final class PeerTrust extends X509ExtendedTrustManager {
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
         for (TrustManager each : factory.getTrustManagers()) {
-            if (each instanceof X509ExtendedTrustManager found) {
-                return found;
+            if (each instanceof X509ExtendedTrustManager trustManager) {
+                return trustManager;
             }
         }
         throw new IllegalStateException("every JDK has an X509ExtendedTrustManager");
@@ -94,7 +94,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
      * that a client cannot pose as a node.
      */
     public PeerTrust forNodes() {
-        return new PeerTrust(authorities, Callers.NODES);
+        return new PeerTrust(authorities, CallerKind.NODES);
     }
 
     /**
@@ -102,35 +102,35 @@ public final class PeerTrust extends X509ExtendedTrustManager {
      * client-only certificate is still refused.
      */
     public PeerTrust forNodesWithOptionalUsage() {
-        return new PeerTrust(authorities, Callers.NODES_WITH_OPTIONAL_USAGE);
+        return new PeerTrust(authorities, CallerKind.NODES_WITH_OPTIONAL_USAGE);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String keyType)
             throws CertificateException {
         try {
-            if (callers != Callers.CLIENTS) {
-                requireServerUse(chain[0]);
+            if (callerKind != CallerKind.CLIENTS) {
+                requireServerAuthUsage(chain[0]);
                 authorities.checkServerTrusted(chain, ANY_KEY);
             } else {
                 authorities.checkClientTrusted(chain, keyType);
             }
-        } catch (CertificateException refused) {
-            throw withExplanation(chain, refused);
+        } catch (CertificateException rejection) {
+            throw withExplanation(chain, rejection);
         }
     }
 
-    private void requireServerUse(X509Certificate certificate) throws CertificateException {
-        List<String> uses = certificate.getExtendedKeyUsage();
-        if (uses != null && uses.contains(SERVER_USE)) {
+    private void requireServerAuthUsage(X509Certificate certificate) throws CertificateException {
+        List<String> keyUsages = certificate.getExtendedKeyUsage();
+        if (keyUsages != null && keyUsages.contains(SERVER_AUTH_OID)) {
             return;
         }
-        if (uses != null && !uses.contains(ANY_USE)) {
+        if (keyUsages != null && !keyUsages.contains(ANY_USAGE_OID)) {
             throw new CertificateException(
                     "it is not valid for server authentication, which a"
                             + " node's certificate must be");
         }
-        if (callers != Callers.NODES_WITH_OPTIONAL_USAGE) {
+        if (callerKind != CallerKind.NODES_WITH_OPTIONAL_USAGE) {
             throw new CertificateException(
                     "it lacks the extended key usage serverAuth (issue it with that usage, or set"
                             + " tls.require-extended-key-usage to false on all nodes)");
@@ -142,8 +142,8 @@ public final class PeerTrust extends X509ExtendedTrustManager {
             throws CertificateException {
         try {
             authorities.checkServerTrusted(chain, keyType);
-        } catch (CertificateException refused) {
-            throw withExplanation(chain, refused);
+        } catch (CertificateException rejection) {
+            throw withExplanation(chain, rejection);
         }
     }
 
@@ -156,12 +156,12 @@ public final class PeerTrust extends X509ExtendedTrustManager {
             if (UnderscoreHosts.includes(engine.getPeerHost())) {
                 UnderscoreHosts.verify(engine.getPeerHost(), chain[0]);
             }
-        } catch (CertificateException refused) {
+        } catch (CertificateException rejection) {
             checkServerTrusted(chain, keyType); // Throws if the host is not the reason.
             throw new CertificateException(
                     "has a certificate for %s, not for %s"
                             .formatted(hosts(chain[0]), engine.getPeerHost()),
-                    refused);
+                    rejection);
         }
     }
 
@@ -175,11 +175,11 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     private static CertificateException withExplanation(
-            X509Certificate[] chain, CertificateException refused) {
-        return new CertificateException(explanation(chain, refused), refused);
+            X509Certificate[] chain, CertificateException rejection) {
+        return new CertificateException(explanation(chain, rejection), rejection);
     }
 
-    private static String explanation(X509Certificate[] chain, CertificateException refused) {
+    private static String explanation(X509Certificate[] chain, CertificateException rejection) {
         Instant now = Instant.now();
         for (X509Certificate each : chain) {
             Instant from = each.getNotBefore().toInstant();
@@ -192,13 +192,13 @@ public final class PeerTrust extends X509ExtendedTrustManager {
                         .formatted(day(from));
             }
         }
-        Throwable cause = refused.getCause();
+        Throwable cause = rejection.getCause();
         if (cause instanceof CertPathBuilderException
                 || cause instanceof CertPathValidatorException) {
             return "has a certificate from an untrusted CA: "
                     + chain[chain.length - 1].getIssuerX500Principal().getName();
         }
-        return "has a certificate that cannot be used: " + refused.getMessage();
+        return "has a certificate that cannot be used: " + rejection.getMessage();
     }
 
     private static LocalDate day(Instant time) {

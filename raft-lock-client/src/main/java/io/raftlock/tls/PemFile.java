@@ -30,7 +30,7 @@ public record PemFile(Path path) {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
-    /** PKCS#1 and SEC1 keys say in a header that they are encrypted. */
+    /** Matches the start of a key, and the header that marks a PKCS#1 or SEC1 key as encrypted. */
     private static final Pattern KEY_START =
             Pattern.compile(
                     "-----BEGIN ([A-Z0-9 ]*PRIVATE KEY)-----(\\s*Proc-Type: *4,ENCRYPTED)?");
@@ -39,18 +39,18 @@ public record PemFile(Path path) {
 
     /** Returns all certificates, in file order. */
     public List<X509Certificate> certificates() {
-        List<X509Certificate> found = new ArrayList<>();
+        List<X509Certificate> certificates = new ArrayList<>();
         Matcher blocks = BLOCK.matcher(text());
         while (blocks.find()) {
             if (blocks.group(1).endsWith("CERTIFICATE")) {
-                found.add(certificate(bytes(blocks.group(2))));
+                certificates.add(certificate(decodeBase64(blocks.group(2))));
             }
         }
-        if (found.isEmpty()) {
+        if (certificates.isEmpty()) {
             throw invalidFile(
                     "has no certificate, expected one in PEM (-----BEGIN CERTIFICATE-----)");
         }
-        return List.copyOf(found);
+        return List.copyOf(certificates);
     }
 
     private X509Certificate certificate(byte[] der) {
@@ -105,7 +105,7 @@ public record PemFile(Path path) {
         Matcher blocks = BLOCK.matcher(text);
         while (blocks.find()) {
             if (blocks.group(1).equals(label)) {
-                return bytes(blocks.group(2));
+                return decodeBase64(blocks.group(2));
             }
         }
         return null;
@@ -126,7 +126,7 @@ public record PemFile(Path path) {
                 "has a private key that is damaged, or is not RSA, EdDSA or EC on a named curve");
     }
 
-    private byte[] bytes(String base64) {
+    private byte[] decodeBase64(String base64) {
         try {
             return Base64.getMimeDecoder().decode(base64);
         } catch (IllegalArgumentException damaged) {

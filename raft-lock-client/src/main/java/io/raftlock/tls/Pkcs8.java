@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * Converts private keys to PKCS#8 (RFC 5208), the only format that the JDK reads. It wraps the
+ * Converts private keys to PKCS#8 (RFC 5208), the only format that the JDK reads. PKCS#8 wraps the
  * traditional encoding of the key with an algorithm identifier.
  */
 final class Pkcs8 {
@@ -18,7 +18,7 @@ final class Pkcs8 {
     /** The tag of the optional field of a SEC1 key that names its curve. */
     private static final int CURVE_FIELD = 0xA0;
 
-    private static final int LONG_LENGTH = 0x80;
+    private static final int LONG_FORM_FLAG = 0x80;
     private static final int MAX_LENGTH_BYTES = 3;
 
     private static final byte[] VERSION_0 = HexFormat.of().parseHex("020100");
@@ -68,8 +68,8 @@ final class Pkcs8 {
     private static byte[] content(ByteBuffer der) {
         byte unusedTag = der.get();
         int length = Byte.toUnsignedInt(der.get());
-        if (length >= LONG_LENGTH) {
-            int bytes = length - LONG_LENGTH;
+        if (length >= LONG_FORM_FLAG) {
+            int bytes = length - LONG_FORM_FLAG;
             if (bytes > MAX_LENGTH_BYTES) {
                 throw new BufferUnderflowException();
             }
@@ -94,11 +94,11 @@ final class Pkcs8 {
         ByteArrayOutputStream der = new ByteArrayOutputStream();
         der.write(tag);
         int length = content.size();
-        if (length < LONG_LENGTH) {
+        if (length < LONG_FORM_FLAG) {
             der.write(length);
         } else {
             int bytes = Integer.BYTES - Integer.numberOfLeadingZeros(length) / Byte.SIZE;
-            der.write(LONG_LENGTH + bytes);
+            der.write(LONG_FORM_FLAG + bytes);
             for (int at = bytes - 1; at >= 0; at--) {
                 der.write(length >> (at * Byte.SIZE));
             }

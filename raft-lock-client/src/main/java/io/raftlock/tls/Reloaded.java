@@ -21,7 +21,7 @@ public final class Reloaded<T> implements Supplier<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Reloaded.class);
 
     private final List<Path> files;
-    private final List<Supplier<?>> supplied;
+    private final List<Supplier<?>> suppliers;
     private final UnaryOperator<T> renew;
     private Object[] loadedContents;
 
@@ -45,7 +45,8 @@ public final class Reloaded<T> implements Supplier<T> {
      * Reads the files.
      *
      * @param read throws an {@link IllegalArgumentException} if they cannot be used
-     * @param renew does the same for changed files, and is given the value in use
+     * @param renew reloads the value from changed files, given the value in use; throws as {@code
+     *     read} does
      */
     public Reloaded(List<Path> files, Supplier<T> read, UnaryOperator<T> renew) {
         this(files, List.of(), read, renew);
@@ -53,11 +54,11 @@ public final class Reloaded<T> implements Supplier<T> {
 
     private Reloaded(
             List<Path> files,
-            List<Supplier<?>> supplied,
+            List<Supplier<?>> suppliers,
             Supplier<T> read,
             UnaryOperator<T> renew) {
         this.files = List.copyOf(files);
-        this.supplied = List.copyOf(supplied);
+        this.suppliers = List.copyOf(suppliers);
         this.renew = renew;
         this.loadedContents = contents();
         this.value = read.get();
@@ -66,12 +67,12 @@ public final class Reloaded<T> implements Supplier<T> {
     /**
      * Reads a value that also depends on certificates in memory.
      *
-     * @param supplied return those certificates, which are watched for changes like the files
+     * @param suppliers return those certificates, which are watched for changes like the files
      * @param read throws an {@link IllegalArgumentException} if they cannot be used
      */
     public static <T> Reloaded<T> of(
-            List<Path> files, List<Supplier<?>> supplied, Supplier<T> read) {
-        return new Reloaded<>(files, supplied, read, previous -> read.get());
+            List<Path> files, List<Supplier<?>> suppliers, Supplier<T> read) {
+        return new Reloaded<>(files, suppliers, read, previous -> read.get());
     }
 
     /** Returns the current value without checking the files. */
@@ -91,27 +92,27 @@ public final class Reloaded<T> implements Supplier<T> {
      * call, since a certificate may have become valid.
      */
     public synchronized void look() {
-        Object[] found = contents();
-        if (Arrays.deepEquals(found, loadedContents)) {
+        Object[] currentContents = contents();
+        if (Arrays.deepEquals(currentContents, loadedContents)) {
             clearRejection();
             return;
         }
         try {
             value = renew.apply(value);
-            loadedContents = found;
+            loadedContents = currentContents;
             clearRejection();
             LOG.info("new connections use the changed {}", names());
         } catch (RuntimeException invalid) {
             // Catch unexpected exceptions too, because they would cancel the polling task.
-            boolean isSame = Arrays.deepEquals(found, rejectedContents);
-            if (isSame && !hasWarned) {
+            boolean isRepeatedFailure = Arrays.deepEquals(currentContents, rejectedContents);
+            if (isRepeatedFailure && !hasWarned) {
                 LOG.warn(
                         "{}; until then, new connections use the previous files",
                         invalid.getMessage());
                 isRefused = true;
             }
-            rejectedContents = found;
-            hasWarned = isSame;
+            rejectedContents = currentContents;
+            hasWarned = isRepeatedFailure;
         }
     }
 
@@ -121,7 +122,7 @@ public final class Reloaded<T> implements Supplier<T> {
     }
 
     private String names() {
-        return supplied.isEmpty()
+        return suppliers.isEmpty()
                 ? String.join(", ", files.stream().map(Path::toString).toList())
                 : "certificates";
     }
@@ -133,7 +134,7 @@ public final class Reloaded<T> implements Supplier<T> {
     private Object[] contents() {
         return Stream.concat(
                         files.stream().map(Reloaded::content),
-                        supplied.stream().map(Reloaded::valueOf))
+                        suppliers.stream().map(Reloaded::valueOf))
                 .toArray();
     }
 
@@ -141,7 +142,7 @@ public final class Reloaded<T> implements Supplier<T> {
         try {
             return supplier.get();
         } catch (RuntimeException unavailable) {
-            // Like an unreadable file: reading the value reports it.
+            // As with an unreadable file, the failure is reported when the value is loaded.
             return new byte[0];
         }
     }

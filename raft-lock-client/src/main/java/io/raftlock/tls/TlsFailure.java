@@ -21,8 +21,8 @@ public final class TlsFailure {
 
     /** Whether the failure was caused by TLS. */
     public static boolean isCause(Throwable failure) {
-        for (Throwable each = failure; each != null; each = each.getCause()) {
-            if (each instanceof SSLException || each instanceof CertificateException) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SSLException || cause instanceof CertificateException) {
                 return true;
             }
         }
@@ -35,8 +35,8 @@ public final class TlsFailure {
      * decrypting it fails.
      */
     public static boolean isClosed(Throwable failure) {
-        for (Throwable each = failure; each != null; each = each.getCause()) {
-            if (each instanceof ClosedChannelException || each instanceof BadPaddingException) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ClosedChannelException || cause instanceof BadPaddingException) {
                 return true;
             }
         }
@@ -45,10 +45,10 @@ public final class TlsFailure {
 
     /** Returns a phrase that completes a sentence about the peer, such as "does not speak TLS". */
     public static String sentence(Throwable failure) {
-        for (Throwable each = failure; each != null; each = each.getCause()) {
-            String found = sentenceOf(each);
-            if (found != null) {
-                return found;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            String phrase = sentenceOf(cause);
+            if (phrase != null) {
+                return phrase;
             }
         }
         return "failed in the TLS handshake: " + failure.getMessage();
