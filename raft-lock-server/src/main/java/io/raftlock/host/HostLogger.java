@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Forwards to a logger of the host application, dropping messages that only the engine's developers
- * need.
+ * Forwards to a logger of the host application, dropping messages that only the Raft engine's
+ * developers need.
  */
 final class HostLogger extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1;

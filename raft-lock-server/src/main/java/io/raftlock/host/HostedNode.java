@@ -38,7 +38,7 @@ public final class HostedNode {
     private final Thread startupThread = daemon("raft-lock-start", this::run);
 
     /** Completes when the node is running or has failed to start. */
-    private final CompletableFuture<RaftLockServer> running = new CompletableFuture<>();
+    private final CompletableFuture<RaftLockServer> serverFuture = new CompletableFuture<>();
 
     /** Completes when startup finishes, fails or begins to wait for other members. */
     private final CompletableFuture<Void> startedOrWaiting = new CompletableFuture<>();
@@ -58,11 +58,12 @@ public final class HostedNode {
     }
 
     /**
-     * Starts a node. Returns once it is running or is waiting for others to form a new cluster. The
-     * application must not block on the others, since they may be started after it.
+     * Starts a node. Returns once it is running or is waiting for other members to form a new
+     * cluster. The application must not block on the others, since they may be started after it.
      *
      * @param options the configuration, in the form that {@link ConfigOptions} reads
-     * @param isTemporary whether its tokens start above those of all earlier clusters
+     * @param isTemporary whether to start the node's fencing tokens above those of all earlier
+     *     clusters
      * @param onFailure called once, with a message and the cause, if the node stops on its own
      * @throws IllegalArgumentException if an option is unknown, missing or malformed
      * @throws Exception if the node cannot start; the message says why, and what to do
@@ -107,10 +108,10 @@ public final class HostedNode {
                     founder.raiseTokensToClock();
                 }
             }
-            running.complete(RaftLockServer.startEmbedded(config, new Events()));
+            serverFuture.complete(RaftLockServer.startEmbedded(config, new Events()));
             startedOrWaiting.complete(null);
         } catch (NodeStartException | RuntimeException | Error failure) {
-            running.completeExceptionally(failure);
+            serverFuture.completeExceptionally(failure);
             if (!startedOrWaiting.completeExceptionally(failure) && !isClosed) {
                 reportFailure(String.valueOf(failure.getMessage()), failure);
             }
@@ -135,7 +136,7 @@ public final class HostedNode {
 
     private void stopAfterFailure(String message, Throwable cause) {
         try {
-            RaftLockServer node = running.join();
+            RaftLockServer node = serverFuture.join();
             if (cause instanceof NodeRemovedException) {
                 node.close();
             } else {
@@ -163,7 +164,7 @@ public final class HostedNode {
 
     /** Returns whether the node leads or follows a leader. */
     public boolean isServing() {
-        return stopReason.isEmpty() && isRunning() && running.join().health().isServing();
+        return stopReason.isEmpty() && isRunning() && serverFuture.join().health().isServing();
     }
 
     /** Returns a one-line description of the node's state. */
@@ -172,12 +173,12 @@ public final class HostedNode {
             return config.server().nodeId() + ' ' + stopReason;
         }
         return isRunning()
-                ? running.join().health().text()
+                ? serverFuture.join().health().text()
                 : config.server().nodeId() + " waits for other members";
     }
 
     private boolean isRunning() {
-        return running.isDone() && !running.isCompletedExceptionally();
+        return serverFuture.isDone() && !serverFuture.isCompletedExceptionally();
     }
 
     /**
@@ -187,14 +188,14 @@ public final class HostedNode {
     public void close() {
         isClosed = true;
         stopReason = stopReason.isEmpty() ? "has stopped" : stopReason;
-        Thread stopping = daemon("raft-lock-stop", this::stop);
-        stopping.start();
+        Thread stopThread = daemon("raft-lock-stop", this::stop);
+        stopThread.start();
         try {
-            stopping.join(STOP_TIMEOUT.toMillis());
+            stopThread.join(STOP_TIMEOUT.toMillis());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        if (stopping.isAlive()) {
+        if (stopThread.isAlive()) {
             LOG.warn(
                     "node {} has not stopped yet, and is still shutting down",
                     config.server().nodeId());
@@ -203,12 +204,12 @@ public final class HostedNode {
     }
 
     private void stop() {
-        if (!running.isDone()) {
+        if (!serverFuture.isDone()) {
             // Ends the wait for other members.
             startupThread.interrupt();
         }
         try {
-            running.join().close();
+            serverFuture.join().close();
         } catch (CompletionException notStarted) {
             LOG.debug("node {} had not started", config.server().nodeId(), notStarted);
         }

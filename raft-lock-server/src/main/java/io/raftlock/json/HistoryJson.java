@@ -50,15 +50,15 @@ public final class HistoryJson {
                 .put("cached", hold.lastToken() > hold.token())
                 .put("session", hold.session().value() == 0 ? null : hold.session().toString())
                 .set("client", SessionJson.client(hold.client()));
-        return json.put("user", orNull(hold.user()))
+        return json.put("user", emptyToNull(hold.user()))
                 .put("metadata", hold.metadata())
                 .put("began", time(hold.beganMillis()))
                 .put("ended", time(hold.endedMillis()))
                 .put("estimated", hold.isEstimated())
                 .put("outcome", hold.outcome().word())
                 .put("lost", hold.outcome().isLoss())
-                .put("forcedBy", orNull(hold.forcedBy()))
-                .put("reason", orNull(hold.reason()))
+                .put("forcedBy", emptyToNull(hold.forcedBy()))
+                .put("reason", emptyToNull(hold.reason()))
                 .put("message", hold.outcome().text());
     }
 
@@ -69,17 +69,18 @@ public final class HistoryJson {
                 gap.fromMillis() == 0
                         ? "before " + to
                         : "between " + time.apply(gap.fromMillis()) + " and " + to;
-        String deleted = " that ended up to " + to + " were deleted, by age or for space.";
+        String deletedSuffix = " that ended up to " + to + " were deleted, by age or for space.";
         return switch (gap.kind()) {
             case NOT_RECORDED ->
                     "Holds that ended "
                             + period
                             + " may be missing: no node that answered has them.";
-            case DELETED_LOST -> "Lost holds" + deleted;
-            case DELETED_LONG -> "Holds of more than a second" + deleted;
-            case DELETED_SHORT -> "Holds of up to a second" + deleted;
-            case DELETED_BUSY -> "Holds of busy locks (more than ten a minute)" + deleted;
-            case DELETED_OFTEN_LOST -> "Losses of locks with more than ten a minute" + deleted;
+            case DELETED_LOST -> "Lost holds" + deletedSuffix;
+            case DELETED_LONG -> "Holds of more than a second" + deletedSuffix;
+            case DELETED_SHORT -> "Holds of up to a second" + deletedSuffix;
+            case DELETED_BUSY -> "Holds of busy locks (more than ten a minute)" + deletedSuffix;
+            case DELETED_OFTEN_LOST ->
+                    "Losses of locks with more than ten a minute" + deletedSuffix;
             case COUNTED ->
                     String.format(
                             Locale.ROOT,
@@ -113,7 +114,7 @@ public final class HistoryJson {
         return TIME.format(Instant.ofEpochMilli(epochMillis));
     }
 
-    private static @Nullable String orNull(String text) {
+    private static @Nullable String emptyToNull(String text) {
         return text.isEmpty() ? null : text;
     }
 }

@@ -22,8 +22,9 @@ public final class LockJson {
 
     /** Returns a lock that nobody holds or waits for. */
     public static ObjectNode free(LockName name) {
-        LockSummary unused = new LockSummary(name, LockMode.Kind.MUTEX, List.of(), 0, List.of(), 0);
-        return lock(unused, 0).putNull("kind");
+        LockSummary freeLock =
+                new LockSummary(name, LockMode.Kind.MUTEX, List.of(), 0, List.of(), 0);
+        return lock(freeLock, 0).putNull("kind");
     }
 
     /** Returns the details of a lock that was looked up by name. */
@@ -71,6 +72,7 @@ public final class LockJson {
                 .put("cursor", page.cursor().isEmpty() ? null : page.cursor());
     }
 
+    /** Returns the wait-for graph: the locks that have waiters, with their holders and waiters. */
     public static ObjectNode graph(Response.Waits waits) {
         return locks(waits.locks(), waits.clockMillis()).put("complete", waits.isComplete());
     }
@@ -82,7 +84,10 @@ public final class LockJson {
         return json;
     }
 
-    /** Returns free, held, cached, reserved, or awaited if it has waiters and no holder. */
+    /**
+     * Returns the lock's state: "free", "held", "cached", "reserved", or "awaited" if it has
+     * waiters and no holder.
+     */
     public static String state(LockSummary lock) {
         if (lock.holderCount() == 0) {
             return lock.waiterCount() == 0 ? "free" : "awaited";

@@ -10,17 +10,17 @@ import java.util.List;
 /** Warns of expiring certificates at once, and then daily. For one thread at a time. */
 final class ExpiryLog {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryLog.class);
-    private static final Duration REPEAT = Duration.ofDays(1);
+    private static final Duration REPEAT_INTERVAL = Duration.ofDays(1);
 
-    private List<String> logged = List.of();
-    private Instant due = Instant.MIN;
+    private List<String> lastWarnings = List.of();
+    private Instant nextRepeatTime = Instant.MIN;
 
     void check(CertificateStatus status, Instant now) {
         List<String> warnings = status.expiryWarnings(now);
-        if (!warnings.equals(logged) || !now.isBefore(due)) {
+        if (!warnings.equals(lastWarnings) || !now.isBefore(nextRepeatTime)) {
             warnings.forEach(warning -> LOG.warn("{}: renew it (docs/security.md)", warning));
-            logged = warnings;
-            due = now.plus(REPEAT);
+            lastWarnings = warnings;
+            nextRepeatTime = now.plus(REPEAT_INTERVAL);
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class HandshakeLog {
     private static final Logger LOG = LoggerFactory.getLogger(HandshakeLog.class);
     private static final long REPEAT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final int MAX_KEPT = 1_000;
+    private static final int MAX_REMEMBERED_LINES = 1_000;
 
     private final AtomicLong failures = new AtomicLong();
 
@@ -29,7 +29,7 @@ final class HandshakeLog {
     /**
      * Records a refused inbound connection.
      *
-     * @param reason a phrase that follows "it", meaning the caller
+     * @param reason completes a sentence about the caller, such as "does not speak TLS"
      */
     void refused(String port, Channel caller, String reason) {
         failures.incrementAndGet();
@@ -43,7 +43,7 @@ final class HandshakeLog {
     /**
      * Records a failed connection to another node.
      *
-     * @param reason a phrase that follows "it", meaning the other node
+     * @param reason completes a sentence about the other node
      */
     void notConnected(String node, String reason) {
         failures.incrementAndGet();
@@ -58,13 +58,13 @@ final class HandshakeLog {
 
     private synchronized boolean isDue(String line) {
         long now = System.nanoTime();
-        Long last = loggedNanos.get(line);
-        if (last != null && now - last < REPEAT_INTERVAL_NANOS) {
+        Long lastLoggedNanos = loggedNanos.get(line);
+        if (lastLoggedNanos != null && now - lastLoggedNanos < REPEAT_INTERVAL_NANOS) {
             return false;
         }
         loggedNanos.remove(line);
         loggedNanos.put(line, now);
-        if (loggedNanos.size() > MAX_KEPT) {
+        if (loggedNanos.size() > MAX_REMEMBERED_LINES) {
             loggedNanos.remove(loggedNanos.keySet().iterator().next());
         }
         return true;

@@ -50,8 +50,8 @@ public final class NodeTls implements AutoCloseable {
     private static final Duration NODE_HANDSHAKE_TIMEOUT = Duration.ofSeconds(3);
 
     /**
-     * A handshake takes about a millisecond of CPU time. The cap leaves processors for the rest of
-     * the node.
+     * The size of each handshake pool. A handshake takes about a millisecond of CPU time. The cap
+     * leaves processors for the rest of the node.
      */
     private static final int THREADS =
             Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
@@ -69,7 +69,7 @@ public final class NodeTls implements AutoCloseable {
     private final Tls settings;
     private final boolean requiresUsage;
     private final List<String> hosts;
-    private final ExpiryLog expiry = new ExpiryLog();
+    private final ExpiryLog expiryLog = new ExpiryLog();
     private final Reloaded<Contexts> contexts;
     private final HandshakeLog log = new HandshakeLog();
     private final ExecutorService threads = pool(THREADS, "tls");
@@ -122,23 +122,23 @@ public final class NodeTls implements AutoCloseable {
     /** Reloads changed files, and warns about expiring certificates. */
     synchronized void look() {
         contexts.look();
-        expiry.check(status(), Instant.now());
+        expiryLog.check(status(), Instant.now());
     }
 
     /**
      * Loads the changed files. The new certificate must cover every host of this node that the
      * current one covers.
      */
-    private Contexts renew(Contexts inUse) {
-        Contexts renewed = read(settings, requiresUsage);
+    private Contexts renew(Contexts currentContexts) {
+        Contexts newContexts = read(settings, requiresUsage);
         for (String host : hosts) {
-            if (PeerCertificate.isFor(inUse.certificate(), host)
-                    && !PeerCertificate.isFor(renewed.certificate(), host)) {
+            if (PeerCertificate.isFor(currentContexts.certificate(), host)
+                    && !PeerCertificate.isFor(newContexts.certificate(), host)) {
                 throw new IllegalArgumentException(
-                        hostMismatch(settings, renewed.certificate(), host));
+                        hostMismatch(settings, newContexts.certificate(), host));
             }
         }
-        return renewed;
+        return newContexts;
     }
 
     private static String hostMismatch(Tls settings, X509Certificate certificate, String host) {
@@ -153,9 +153,11 @@ public final class NodeTls implements AutoCloseable {
 
     /** Returns the state of the certificates in use. For use by any thread. */
     public CertificateStatus status() {
-        Contexts inUse = contexts.get();
+        Contexts currentContexts = contexts.get();
         return new CertificateStatus(
-                Validity.of(inUse.certificate()), inUse.ca(), contexts.isRefused());
+                Validity.of(currentContexts.certificate()),
+                currentContexts.ca(),
+                contexts.isRefused());
     }
 
     private static ExecutorService pool(int count, String name) {
@@ -186,14 +188,15 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /**
-     * Checks that others can verify the node's certificate when they connect to that host.
+     * Checks that others can verify the node's certificate when they connect to the given host.
      *
      * @throws ConfigException if not
      */
     public static void checkHost(Tls settings, String host) {
-        X509Certificate own = Identity.read(settings.certificate(), settings.key()).chain().get(0);
-        if (!PeerCertificate.isFor(own, host)) {
-            throw new ConfigException("tls.certificate", hostMismatch(settings, own, host));
+        X509Certificate certificate =
+                Identity.read(settings.certificate(), settings.key()).chain().get(0);
+        if (!PeerCertificate.isFor(certificate, host)) {
+            throw new ConfigException("tls.certificate", hostMismatch(settings, certificate, host));
         }
     }
 
@@ -206,14 +209,14 @@ public final class NodeTls implements AutoCloseable {
             nodeTrust.checkClientTrusted(
                     identity.chain().toArray(X509Certificate[]::new),
                     identity.key().getAlgorithm());
-        } catch (CertificateException refused) {
+        } catch (CertificateException rejection) {
             throw new IllegalArgumentException(
                     "the other nodes would refuse this one: it %s, according to %s and %s"
                             .formatted(
-                                    refused.getMessage(),
+                                    rejection.getMessage(),
                                     settings.certificate(),
                                     settings.authority()),
-                    refused);
+                    rejection);
         }
         try {
             return new Contexts(
@@ -230,13 +233,13 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
-    private static SslContext server(Identity identity, PeerTrust trust, ClientAuth callers)
+    private static SslContext server(Identity identity, PeerTrust trust, ClientAuth clientAuth)
             throws SSLException {
         return SslContextBuilder.forServer(identity.key(), identity.chain())
                 .sslProvider(SslProvider.JDK)
                 .protocols(TlsClient.PROTOCOL)
                 .trustManager(trust)
-                .clientAuth(callers)
+                .clientAuth(clientAuth)
                 .build();
     }
 

@@ -34,15 +34,16 @@ public final class PeerCertificate {
      * presented none. The handshake has verified that a trusted CA signed the certificate.
      */
     public static Optional<String> commonName(Channel channel) {
-        return presented(channel).flatMap(PeerCertificate::commonName);
+        return certificateOf(channel).flatMap(PeerCertificate::commonName);
     }
 
     /**
-     * Returns why the peer's certificate does not cover the host, as a phrase that follows "it".
-     * Returns empty if it does, or if there is no certificate.
+     * Returns why the peer's certificate does not cover the host, as a phrase such as "has a
+     * certificate for a, not for b". Returns empty if the host is covered, or if there is no
+     * certificate.
      */
     public static Optional<String> objectionToHost(Channel channel, String host) {
-        return presented(channel)
+        return certificateOf(channel)
                 .filter(certificate -> !isFor(certificate, host))
                 .map(
                         certificate ->
@@ -62,7 +63,10 @@ public final class PeerCertificate {
         return names.stream().anyMatch(name -> covers(name, host));
     }
 
-    /** Returns the name that a certificate for that host needs, as OpenSSL writes it. */
+    /**
+     * Returns the subject alternative name that a certificate for the host needs, as OpenSSL writes
+     * it.
+     */
     static String alternativeNameFor(String host) {
         return (NetUtil.createByteArrayFromIpAddressString(host) == null ? "DNS:" : "IP:") + host;
     }
@@ -108,7 +112,7 @@ public final class PeerCertificate {
         return host.matches(pattern);
     }
 
-    private static Optional<X509Certificate> presented(Channel channel) {
+    private static Optional<X509Certificate> certificateOf(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
             return Optional.empty();
@@ -129,8 +133,8 @@ public final class PeerCertificate {
 
     /**
      * Returns the most specific common name: alice in {@code CN=alice,CN=Users,DC=example}. Empty
-     * if that is not a string or is one of several in its RDN, because a less specific name would
-     * identify somebody else.
+     * if that name is not a string or is one of several in its relative distinguished name, because
+     * a less specific name would identify somebody else.
      */
     static Optional<String> commonName(X500Principal subject) {
         try {

@@ -11,8 +11,11 @@ import java.util.Objects;
 
 /** The first handler on a plaintext port. Logs and closes connections that attempt TLS. */
 public final class PlainPort extends ChannelInboundHandlerAdapter {
-    /** Kept by the listening channel, so that nodes in one JVM do not silence each other. */
-    private static final AttributeKey<HandshakeLog> CALLERS =
+    /**
+     * The log is an attribute of the listening channel, so that nodes in one JVM do not suppress
+     * each other's warnings.
+     */
+    private static final AttributeKey<HandshakeLog> HANDSHAKE_LOG =
             AttributeKey.valueOf(PlainPort.class, "callers");
 
     private final String name;
@@ -28,7 +31,7 @@ public final class PlainPort extends ChannelInboundHandlerAdapter {
 
     private static HandshakeLog logOf(Channel caller) {
         Attribute<HandshakeLog> log =
-                Objects.requireNonNullElse(caller.parent(), caller).attr(CALLERS);
+                Objects.requireNonNullElse(caller.parent(), caller).attr(HANDSHAKE_LOG);
         log.compareAndSet(null, new HandshakeLog());
         return log.get();
     }

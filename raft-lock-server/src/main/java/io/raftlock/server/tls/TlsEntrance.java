@@ -18,17 +18,20 @@ import java.util.function.Consumer;
  * until it is secured. Owned by the event loop.
  */
 final class TlsEntrance extends ChannelInboundHandlerAdapter {
-    /** The first byte of every TLS connection; frames and HTTP begin with others. */
+    /**
+     * The first byte of every TLS connection; protocol frames and HTTP requests never begin with
+     * it.
+     */
     static final byte HANDSHAKE = 22;
 
     private final TlsPort port;
-    private final Consumer<ChannelPipeline> refusal;
+    private final Consumer<ChannelPipeline> refusePlaintext;
     private @Nullable Future<?> timer;
-    private boolean hasBegun;
+    private boolean hasReceivedFirstByte;
 
-    TlsEntrance(TlsPort port, Consumer<ChannelPipeline> refusal) {
+    TlsEntrance(TlsPort port, Consumer<ChannelPipeline> refusePlaintext) {
         this.port = port;
-        this.refusal = refusal;
+        this.refusePlaintext = refusePlaintext;
     }
 
     @Override
@@ -44,26 +47,26 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        if (hasBegun || !bytes.isReadable()) {
+        if (hasReceivedFirstByte || !bytes.isReadable()) {
             ctx.fireChannelRead(bytes);
             return;
         }
-        hasBegun = true;
+        hasReceivedFirstByte = true;
         if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE) {
             stopTimer();
             ctx.pipeline().addFirst(port.handler(ctx.channel()));
             ctx.pipeline().fireChannelRead(bytes);
         } else if (port.allowsPlaintext()) {
-            open(ctx);
+            activate(ctx);
             ctx.fireChannelRead(bytes);
         } else {
             port.refused(ctx.channel(), "does not speak TLS, which this node is configured for");
-            refusal.accept(ctx.pipeline());
+            refusePlaintext.accept(ctx.pipeline());
             ctx.fireChannelRead(bytes);
         }
     }
 
-    private void open(ChannelHandlerContext ctx) {
+    private void activate(ChannelHandlerContext ctx) {
         stopTimer();
         ctx.fireChannelActive();
         ctx.pipeline().remove(this);
@@ -74,7 +77,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
         if (!(event instanceof SslHandshakeCompletionEvent handshake)) {
             ctx.fireUserEventTriggered(event);
         } else if (handshake.isSuccess()) {
-            open(ctx);
+            activate(ctx);
         } else if (!TlsFailure.isClosed(handshake.cause())) {
             // A mere close is not logged: clients connect to several nodes at once and drop the
             // connections they do not need.

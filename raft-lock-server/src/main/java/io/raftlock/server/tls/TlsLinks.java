@@ -26,7 +26,7 @@ public final class TlsLinks {
     private final HandshakeLog log;
 
     /** The addresses whose next connection uses plaintext. */
-    private final Set<String> plain = ConcurrentHashMap.newKeySet();
+    private final Set<String> plaintextAddresses = ConcurrentHashMap.newKeySet();
 
     TlsLinks(Handlers handlers, boolean isOptional, HandshakeLog log) {
         this.handlers = handlers;
@@ -34,10 +34,10 @@ public final class TlsLinks {
         this.log = log;
     }
 
-    /** Adds the first handlers of a connection to that node. */
+    /** Adds the first handlers of a connection to the node at the given address. */
     public void secure(ChannelPipeline pipeline, String host, int port) {
         String node = host + ":" + port;
-        if (plain.contains(node)) {
+        if (plaintextAddresses.contains(node)) {
             pipeline.addLast(new PlainLink(node));
             return;
         }
@@ -59,7 +59,7 @@ public final class TlsLinks {
             if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
                 boolean isClosed = TlsFailure.isClosed(handshake.cause());
                 if (isClosed && isOptional) {
-                    plain.add(node);
+                    plaintextAddresses.add(node);
                 } else {
                     log.notConnected(
                             node,
@@ -72,7 +72,10 @@ public final class TlsLinks {
             ctx.fireUserEventTriggered(event);
         }
 
-        /** In TLS 1.3, the other end may refuse a certificate after the handshake. */
+        /**
+         * Closes the connection after a TLS failure. In TLS 1.3, the other end may refuse a
+         * certificate even after the handshake.
+         */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             if (!TlsFailure.isCause(cause)) {
@@ -99,7 +102,7 @@ public final class TlsLinks {
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            plain.remove(node);
+            plaintextAddresses.remove(node);
             ctx.fireChannelInactive();
         }
     }

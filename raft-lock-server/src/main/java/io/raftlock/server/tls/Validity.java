@@ -14,7 +14,10 @@ import java.util.Optional;
 public record Validity(Instant from, Instant until) {
     private static final Duration MAX_WARNING_PERIOD = Duration.ofDays(30);
 
-    /** Automatic renewal is usually due when a third of the lifetime is left: warn after that. */
+    /**
+     * Warnings are limited to the last fifth of the lifetime, so that they come after an automatic
+     * renewal, which is usually due when a third is left.
+     */
     private static final int WARNING_PERIOD_DIVISOR = 5;
 
     private static final Comparator<Validity> BY_EXPIRY = Comparator.comparing(Validity::until);
@@ -29,11 +32,11 @@ public record Validity(Instant from, Instant until) {
      * certificate up to a trusted one. Other trusted CAs, such as one that is being retired, do not
      * count.
      */
-    static Validity ofIssuers(List<X509Certificate> chain, List<X509Certificate> trusted) {
+    static Validity ofIssuers(List<X509Certificate> chain, List<X509Certificate> trustedCas) {
         List<Validity> path = new ArrayList<>();
         X509Certificate current = chain.get(0);
         for (int step = 0; step < chain.size(); step++) {
-            Optional<X509Certificate> anchor = issuer(current, trusted);
+            Optional<X509Certificate> anchor = issuer(current, trustedCas);
             Optional<X509Certificate> next = anchor.isPresent() ? anchor : issuer(current, chain);
             next.map(Validity::of).ifPresent(path::add);
             if (anchor.isPresent() || next.isEmpty()) {
@@ -73,8 +76,9 @@ public record Validity(Instant from, Instant until) {
      * and less than 30 days left.
      */
     public boolean isExpiring(Instant now) {
-        Duration share = Duration.between(from, until).dividedBy(WARNING_PERIOD_DIVISOR);
-        return now.isAfter(until.minus(Collections.min(List.of(share, MAX_WARNING_PERIOD))));
+        Duration warningPeriod = Duration.between(from, until).dividedBy(WARNING_PERIOD_DIVISOR);
+        return now.isAfter(
+                until.minus(Collections.min(List.of(warningPeriod, MAX_WARNING_PERIOD))));
     }
 
     /** Returns a warning about the named certificate if it is expiring. */
