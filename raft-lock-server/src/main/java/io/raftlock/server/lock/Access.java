@@ -27,8 +27,8 @@ public final class Access {
     private final TreeMap<Long, User> byId = new TreeMap<>();
     private boolean isOn;
 
-    Access(List<User> saved) {
-        saved.forEach(this::put);
+    Access(List<User> savedUsers) {
+        savedUsers.forEach(this::put);
     }
 
     private void put(User user) {
@@ -47,7 +47,7 @@ public final class Access {
         return isOn;
     }
 
-    /** Returns the user with that name, or null. */
+    /** Returns the user with the given name, or null. */
     public @Nullable User find(String name) {
         return byName.get(name);
     }
@@ -57,9 +57,9 @@ public final class Access {
         return isOn ? byId.get(id) : id == User.ANYONE.id() ? User.ANYONE : null;
     }
 
-    /** Returns the users after that name, in name order. */
-    public List<User> after(String name, int most) {
-        return byName.tailMap(name, false).values().stream().limit(most).toList();
+    /** Returns up to {@code maxCount} users whose names sort after the given one, in name order. */
+    public List<User> after(String name, int maxCount) {
+        return byName.tailMap(name, false).values().stream().limit(maxCount).toList();
     }
 
     /**
@@ -111,46 +111,46 @@ public final class Access {
                 : replace(user, null);
     }
 
-    private Outcome add(User added, boolean hasSessions) {
-        User present = byName.get(added.name());
-        if (present != null) {
-            return present.secretHash().equals(added.secretHash())
+    private Outcome add(User newUser, boolean hasSessions) {
+        User existingUser = byName.get(newUser.name());
+        if (existingUser != null) {
+            return existingUser.secretHash().equals(newUser.secretHash())
                     ? new Outcome.Done()
                     : refused(
                             "there is a user \"%s\" already: renew its secret, or take another name"
-                                    .formatted(added.name()));
+                                    .formatted(newUser.name()));
         }
-        if (!isName(added.name()) || !isHash(added.secretHash())) {
+        if (!isName(newUser.name()) || !isHash(newUser.secretHash())) {
             return refused("a user has a name of 1 to 128 plain characters");
         }
         if (byName.size() == MAX_USERS) {
             return new Outcome.Refused(ErrorCode.LIMIT_REACHED);
         }
-        if (added.isAnyone()) {
+        if (newUser.isAnyone()) {
             put(User.ANYONE);
         } else if (isOn) {
-            put(added);
+            put(newUser);
         } else if (hasSessions && !byName.containsKey(User.ANYONE.name())) {
             return refused(
                     "with the first user, all clients without credentials would lose their locks:"
                             + " add the user \"anyone\" first, who stands for them, and remove it"
                             + " when they have credentials");
         } else {
-            put(added.with(List.of(Right.ADMINISTER_ALL)));
+            put(newUser.with(List.of(Right.ADMINISTER_ALL)));
         }
         return new Outcome.Done();
     }
 
-    private Outcome renew(User user, User renewed) {
+    private Outcome renew(User user, User renewedUser) {
         if (user.isAnyone()) {
             return refused("\"anyone\" has no secret");
         }
-        if (!isHash(renewed.secretHash())) {
+        if (!isHash(renewedUser.secretHash())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        if (!user.secretHash().equals(renewed.secretHash())) {
+        if (!user.secretHash().equals(renewedUser.secretHash())) {
             remove(user);
-            put(renewed);
+            put(renewedUser);
         }
         return new Outcome.Done();
     }
@@ -167,9 +167,9 @@ public final class Access {
                     "\"%s\" has %d rights, which is the limit: grant one with a shorter prefix"
                             .formatted(user.name(), MAX_RIGHTS));
         }
-        List<Right> more = new ArrayList<>(user.rights());
-        more.add(right);
-        put(user.with(more));
+        List<Right> rights = new ArrayList<>(user.rights());
+        rights.add(right);
+        put(user.with(rights));
         return new Outcome.Done();
     }
 
@@ -177,11 +177,13 @@ public final class Access {
         return user.with(user.rights().stream().filter(each -> !each.equals(right)).toList());
     }
 
-    /** Replaces a user with one that has fewer rights, or removes it if {@code changed} is null. */
-    private Outcome replace(User user, @Nullable User changed) {
+    /**
+     * Replaces a user with one that has fewer rights, or removes it if {@code replacement} is null.
+     */
+    private Outcome replace(User user, @Nullable User replacement) {
         boolean isLastAdministrator =
                 user.isAdministrator()
-                        && (changed == null || !changed.isAdministrator())
+                        && (replacement == null || !replacement.isAdministrator())
                         && byName.values().stream().filter(User::isAdministrator).count() == 1;
         if (isLastAdministrator) {
             return refused(
@@ -189,8 +191,8 @@ public final class Access {
                             .formatted(user.name()));
         }
         remove(user);
-        if (changed != null) {
-            put(changed);
+        if (replacement != null) {
+            put(replacement);
         }
         return new Outcome.Done();
     }
@@ -205,7 +207,7 @@ public final class Access {
         return text.isEmpty() || text.length() == HASH_LENGTH;
     }
 
-    private static Outcome refused(String why) {
-        return new Outcome.Refused(ErrorCode.CHANGE_REFUSED, why);
+    private static Outcome refused(String detail) {
+        return new Outcome.Refused(ErrorCode.CHANGE_REFUSED, detail);
     }
 }

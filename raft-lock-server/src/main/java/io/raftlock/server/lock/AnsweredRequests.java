@@ -16,7 +16,9 @@ import java.util.List;
  * mostly grows at its end.
  */
 final class AnsweredRequests {
+    /** The request number up to which the client has acknowledged all answers. */
     private long answeredUpTo;
+
     private final ArrayList<SessionRecord.Answer> answers = new ArrayList<>();
     private Footprint footprint = new Footprint();
 
@@ -41,12 +43,13 @@ final class AnsweredRequests {
             return;
         }
         answeredUpTo = upTo;
-        int acknowledged = 0;
-        while (acknowledged < answers.size() && answers.get(acknowledged).number() <= upTo) {
-            uncount(answers.get(acknowledged));
-            acknowledged++;
+        int acknowledgedCount = 0;
+        while (acknowledgedCount < answers.size()
+                && answers.get(acknowledgedCount).number() <= upTo) {
+            uncount(answers.get(acknowledgedCount));
+            acknowledgedCount++;
         }
-        answers.subList(0, acknowledged).clear();
+        answers.subList(0, acknowledgedCount).clear();
         if (answers.isEmpty()) {
             // Most sessions have one request at a time: a past burst must not cost memory forever.
             answers.trimToSize();
@@ -62,7 +65,7 @@ final class AnsweredRequests {
         return isAt(index, number) ? answers.get(index).outcome() : null;
     }
 
-    /** Returns how many answers have a lower number. */
+    /** Returns the index of the answer with this request number, or its insertion point. */
     private int indexOf(long number) {
         int from = 0;
         int to = answers.size();
@@ -84,7 +87,10 @@ final class AnsweredRequests {
         return index < answers.size() && answers.get(index).number() == number;
     }
 
-    /** Whether there is room for the answers that one command can add: two, for a cancel. */
+    /**
+     * Whether there is room for the answers that one command can add. A cancel adds up to two: its
+     * own and the acquire's.
+     */
     boolean hasRoom() {
         return answers.size() <= ProtocolLimits.MAX_UNANSWERED_REQUESTS - 2;
     }

@@ -34,11 +34,11 @@ final class Availability {
     /**
      * Whether the request is for a single mutex whose name is not in use. This is the common case.
      */
-    boolean isUncontended(LockRequest wanted) {
-        return wanted.mode().kind() == LockMode.Kind.MUTEX
-                && !wanted.isSet()
-                && locks.find(wanted.name()) == null
-                && !locks.latches().has(wanted.name());
+    boolean isUncontended(LockRequest request) {
+        return request.mode().kind() == LockMode.Kind.MUTEX
+                && !request.isSet()
+                && locks.find(request.name()) == null
+                && !locks.latches().has(request.name());
     }
 
     /** Whether the claim can hold all its locks now. */

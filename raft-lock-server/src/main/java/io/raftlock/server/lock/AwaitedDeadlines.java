@@ -12,35 +12,37 @@ import java.util.stream.Stream;
  * so that a mass expiry delays no waiter.
  */
 final class AwaitedDeadlines {
-    private record Due(long atMillis, Command.ExpireHold expiry) {
-        static final Comparator<Due> ORDER =
-                Comparator.comparingLong(Due::atMillis).thenComparing(due -> due.expiry.name());
+    private record Deadline(long atMillis, Command.ExpireHold expiry) {
+        static final Comparator<Deadline> ORDER =
+                Comparator.comparingLong(Deadline::atMillis)
+                        .thenComparing(due -> due.expiry.name());
     }
 
-    private final TreeSet<Due> inOrder = new TreeSet<>(Due.ORDER);
-    private final TreeMap<LockName, Due> byName = new TreeMap<>();
+    private final TreeSet<Deadline> inOrder = new TreeSet<>(Deadline.ORDER);
+    private final TreeMap<LockName, Deadline> byName = new TreeMap<>();
 
+    /** Updates the lock's entry after a change to its holds or waiters. */
     void changed(Lock lock) {
         remove(lock.name());
-        Grant first = lock.waiterCount() == 0 ? null : lock.firstExpired(Long.MAX_VALUE);
-        if (first != null) {
-            Due due =
-                    new Due(
-                            first.deadlineMillis(),
-                            new Command.ExpireHold(lock.name(), first.token()));
+        Grant earliestHold = lock.waiterCount() == 0 ? null : lock.firstExpired(Long.MAX_VALUE);
+        if (earliestHold != null) {
+            Deadline due =
+                    new Deadline(
+                            earliestHold.deadlineMillis(),
+                            new Command.ExpireHold(lock.name(), earliestHold.token()));
             byName.put(lock.name(), due);
             inOrder.add(due);
         }
     }
 
     void remove(LockName name) {
-        Due due = byName.remove(name);
+        Deadline due = byName.remove(name);
         if (due != null) {
             inOrder.remove(due);
         }
     }
 
     Stream<Command.ExpireHold> overdue(long clockMillis) {
-        return inOrder.stream().takeWhile(due -> due.atMillis <= clockMillis).map(Due::expiry);
+        return inOrder.stream().takeWhile(due -> due.atMillis <= clockMillis).map(Deadline::expiry);
     }
 }

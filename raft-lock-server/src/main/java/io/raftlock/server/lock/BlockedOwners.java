@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The owners that are blocked in an untimed wait for a lock. */
+/** The owners that are blocked in an untimed wait (one without a timeout) for a lock. */
 final class BlockedOwners {
     private record Wait(Owner owner, long number) implements Comparable<Wait> {
         @Override
@@ -26,14 +26,14 @@ final class BlockedOwners {
     private final TreeMap<Wait, Claim> waits = new TreeMap<>();
 
     /** A cached hold, and the wait of the owner that uses it. */
-    private record Use(SessionId session, long hold, long waitNumber) {
-        static final Comparator<Use> ORDER =
-                Comparator.comparing(Use::session)
-                        .thenComparingLong(Use::hold)
-                        .thenComparingLong(Use::waitNumber);
+    private record CachedHoldUse(SessionId session, long hold, long waitNumber) {
+        static final Comparator<CachedHoldUse> ORDER =
+                Comparator.comparing(CachedHoldUse::session)
+                        .thenComparingLong(CachedHoldUse::hold)
+                        .thenComparingLong(CachedHoldUse::waitNumber);
     }
 
-    private final TreeMap<Use, Claim> uses = new TreeMap<>(Use.ORDER);
+    private final TreeMap<CachedHoldUse, Claim> uses = new TreeMap<>(CachedHoldUse.ORDER);
 
     /** The blocked owners that hold a lock. Few waiters in long queues do, so this set is small. */
     private final TreeSet<Owner> holders = new TreeSet<>();
@@ -42,7 +42,7 @@ final class BlockedOwners {
         if (claim.lock().terms().isUntimed()) {
             waits.put(new Wait(claim.owner(), claim.number()), claim);
             for (long hold : claim.lock().terms().inUse()) {
-                uses.put(new Use(claim.session(), hold, claim.number()), claim);
+                uses.put(new CachedHoldUse(claim.session(), hold, claim.number()), claim);
             }
         }
     }
@@ -51,7 +51,7 @@ final class BlockedOwners {
         if (claim.lock().terms().isUntimed()) {
             waits.remove(new Wait(claim.owner(), claim.number()));
             for (long hold : claim.lock().terms().inUse()) {
-                uses.remove(new Use(claim.session(), hold, claim.number()));
+                uses.remove(new CachedHoldUse(claim.session(), hold, claim.number()));
             }
         }
     }
@@ -74,35 +74,35 @@ final class BlockedOwners {
      */
     List<Grant> holdsOfBlockedOwners(
             Lock lock, @Nullable Owner requester, WorkBudget.Search search) {
-        List<Grant> found = new ArrayList<>();
+        List<Grant> holds = new ArrayList<>();
         if (requester != null && lock.kind() != LockMode.Kind.MUTEX) {
-            found.addAll(lock.grantsOf(requester));
+            holds.addAll(lock.grantsOf(requester));
         }
         // Reserve half of the steps for following the holders' waits.
-        int most = Math.max(1, search.stepsLeft() / 2);
+        int maxSteps = Math.max(1, search.stepsLeft() / 2);
         if (lock.kind() == LockMode.Kind.MUTEX) {
-            found.addAll(lock.grants());
+            holds.addAll(lock.grants());
         } else if (lock.holdCount() <= holders.size()) {
-            for (Grant hold : lock.grants(most)) {
+            for (Grant hold : lock.grants(maxSteps)) {
                 if (search.step() && !hold.claim().owner().equals(requester)) {
-                    found.add(hold);
+                    holds.add(hold);
                 }
             }
         } else {
             Iterator<Owner> owners = holders.iterator();
-            for (int at = 0; at < most && owners.hasNext() && search.step(); at++) {
+            for (int at = 0; at < maxSteps && owners.hasNext() && search.step(); at++) {
                 Owner owner = owners.next();
                 if (!owner.equals(requester)) {
-                    found.addAll(lock.grantsOf(owner));
+                    holds.addAll(lock.grantsOf(owner));
                 }
             }
         }
-        return found;
+        return holds;
     }
 
     /**
-     * Returns the untimed wait of the hold's owner, or of its current user if it is cached; null if
-     * there is none.
+     * Returns the untimed wait of the hold's owner, or of the owner that is using the hold if it is
+     * cached; null if there is none.
      */
     @Nullable Claim waitOfHolder(Grant hold) {
         return hold.hasUnknownUser() ? userOf(hold.claim()) : waitOf(hold.claim().owner());
@@ -117,8 +117,8 @@ final class BlockedOwners {
 
     /** Returns the wait of the blocked owner that is using this cached hold, or null. */
     @Nullable Claim userOf(Claim hold) {
-        Map.Entry<Use, Claim> last =
-                uses.floorEntry(new Use(hold.session(), hold.number(), Long.MAX_VALUE));
+        Map.Entry<CachedHoldUse, Claim> last =
+                uses.floorEntry(new CachedHoldUse(hold.session(), hold.number(), Long.MAX_VALUE));
         Claim wait = last == null ? null : waitOf(last.getValue().owner());
         return wait != null && wait.uses(hold) ? wait : null;
     }

@@ -8,7 +8,7 @@ package io.raftlock.server.lock;
  * @param semaphores the maximum number of resized semaphores
  * @param changesPerEntry how many waiters one entry may grant and holds it may expire, in total
  * @param stepsPerSearch how many holds and waits one deadlock search may visit
- * @param stepsPerEntry how many all searches of one entry may visit together
+ * @param stepsPerEntry how many holds and waits all searches of one entry may visit together
  */
 public record Capacity(
         int latches, int semaphores, int changesPerEntry, int stepsPerSearch, int stepsPerEntry) {

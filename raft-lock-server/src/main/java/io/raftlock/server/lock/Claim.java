@@ -9,7 +9,11 @@ import io.raftlock.protocol.SessionId;
 import java.util.Comparator;
 import java.util.List;
 
-/** An acquire that waits for its lock or holds it. */
+/**
+ * An acquire that waits for its lock or holds it.
+ *
+ * @param number the acquire's request number within its session
+ */
 public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms extras) {
 
     /** The session id of reservations. No real session has it. */
@@ -22,10 +26,18 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
         this(session, number, lock, ExtraTerms.NONE);
     }
 
-    /** Returns the claim of a reservation, which can be taken up with the secret if it is not 0. */
-    static Claim reservation(LockRequest of, long secret) {
+    /**
+     * Returns the claim of a reservation.
+     *
+     * @param secret the secret that a client must present to take up the reservation; 0 if nobody
+     *     can
+     */
+    static Claim reservation(LockRequest request, long secret) {
         return new Claim(
-                NOBODY, 0, new LockRequest(of.name(), secret, of.maxHoldMillis(), of.metadata()));
+                NOBODY,
+                0,
+                new LockRequest(
+                        request.name(), secret, request.maxHoldMillis(), request.metadata()));
     }
 
     /** Returns the claim of a Redis key. Listings show its metadata, and it cannot be taken up. */
@@ -38,12 +50,12 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
         return session.equals(NOBODY);
     }
 
-    /** Returns the first of its locks. */
+    /** Returns the name of the claim's first lock. */
     public LockName name() {
         return lock.name();
     }
 
-    /** Returns the names of all its locks. */
+    /** Returns the names of all the claim's locks. */
     List<LockName> names() {
         return lock.names();
     }
@@ -70,7 +82,10 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
         return extras.get(ExtraTerm.HAND_OFF) != 0;
     }
 
-    /** See {@link ExtraTerm#NESTED_IN}; 0 for none. */
+    /**
+     * Returns the request number of the caller's enclosing hold, or 0 for none; see {@link
+     * ExtraTerm#NESTED_IN}.
+     */
     long nestedIn() {
         return extras.get(ExtraTerm.NESTED_IN);
     }

@@ -66,23 +66,25 @@ final class Claims {
         return reports;
     }
 
-    /** Returns the token of a grant at that position. */
+    /** Returns the token of a grant at the given log position. */
     long tokenAt(LogPosition at) {
         return epoch.numberAt(at);
     }
 
-    /** Returns the client that a reservation of this session is charged to, or null. */
+    /**
+     * Returns the client that a reservation of this session is charged to; null before format 6.
+     */
     @Nullable String chargedClient(Session session) {
         return rules.tracksHandovers() ? session.usage().name() : null;
     }
 
     /** Ends all holds and waits of sessions that end together. */
-    void endAll(LogPosition at, List<Session> ended, HoldRecord.Outcome cause) {
+    void endAll(LogPosition at, List<Session> endedSessions, HoldRecord.Outcome cause) {
         // End the waits first. Otherwise a lock could be granted to a claim that is about to end,
         // and the next hold would get the same token.
         Set<LockName> awaited = new LinkedHashSet<>();
-        ended.forEach(session -> endWaits(session, awaited));
-        ended.forEach(session -> endHolds(at, session, cause));
+        endedSessions.forEach(session -> endWaits(session, awaited));
+        endedSessions.forEach(session -> endHolds(at, session, cause));
         awaited.forEach(name -> admitWaiters(at, name));
     }
 
@@ -101,12 +103,12 @@ final class Claims {
 
     /**
      * Ends the waits of these sessions for locks that their users may no longer acquire, and
-     * recalls those that they cache.
+     * recalls any such locks that the sessions have cached.
      */
-    void denyWaits(LogPosition at, Access access, Collection<Session> affected) {
+    void denyWaits(LogPosition at, Access access, Collection<Session> affectedSessions) {
         Set<LockName> awaited = new LinkedHashSet<>();
-        Outcome.Refused denied = new Outcome.Refused(ErrorCode.DENIED);
-        for (Session session : affected) {
+        Outcome.Refused refusal = new Outcome.Refused(ErrorCode.DENIED);
+        for (Session session : affectedSessions) {
             for (Claim claim : session.holds()) {
                 if (!access.mayAcquire(session, claim.names())) {
                     recalls.recall(claim.names(), notices);
@@ -114,7 +116,7 @@ final class Claims {
             }
             for (Claim claim : session.waits()) {
                 if (!access.mayAcquire(session, claim.names())) {
-                    refuseWaiter(claim, denied);
+                    refuseWaiter(claim, refusal);
                     awaited.addAll(claim.names());
                 }
             }
@@ -123,12 +125,12 @@ final class Claims {
     }
 
     /** Ends a wait without a grant. This may unblock other waiters: see {@link #admitWaiters}. */
-    void refuseWaiter(Claim claim, Outcome.Refused why) {
+    void refuseWaiter(Claim claim, Outcome.Refused refusal) {
         Session session = sessions.get(claim.session());
         stopWaiting(session, claim);
-        session.requests().update(claim.number(), why);
+        session.requests().update(claim.number(), refusal);
         if (rules.notifiesRefusedWaiters()) {
-            notices.add(new Notice.WaiterRefused(claim.session(), claim.number(), why));
+            notices.add(new Notice.WaiterRefused(claim.session(), claim.number(), refusal));
         }
     }
 
@@ -138,16 +140,16 @@ final class Claims {
      */
     Outcome expireHold(LogPosition at, Command.ExpireHold expire) {
         Lock lock = locks.find(expire.name());
-        List<Grant> expired =
+        List<Grant> expiredHolds =
                 lock == null
                         ? List.of()
                         : lock.expired(expire.token(), clockMillis, budget.changesLeft());
-        for (Grant hold : expired) {
+        for (Grant hold : expiredHolds) {
             if (budget.tryCharge(hold.claim())) {
                 expire(at, hold);
             }
         }
-        return expired.isEmpty() ? new Outcome.Overtaken() : new Outcome.Done();
+        return expiredHolds.isEmpty() ? new Outcome.Overtaken() : new Outcome.Done();
     }
 
     /** Expires as many of a lock's overdue holds as the entry's budget allows. */
@@ -176,7 +178,7 @@ final class Claims {
         passOn(at, reservation.claim());
     }
 
-    /** Ends a key that its holder deletes. */
+    /** Ends a Redis key that its holder deletes. */
     void endKey(LogPosition at, Grant key) {
         if (key.sinceMillis() != 0) {
             heldMillis.add(clockMillis - key.sinceMillis());
@@ -191,9 +193,10 @@ final class Claims {
         }
         Session session = sessions.get(hold.claim().session());
         long number = hold.claim().number();
-        Recall forced = session.recalls().forced(number);
-        if (forced != null) {
-            session.recalls().put(new Recall(number, hold.token(), forced.graceEndMillis(), true));
+        Recall forcedRecall = session.recalls().forced(number);
+        if (forcedRecall != null) {
+            session.recalls()
+                    .put(new Recall(number, hold.token(), forcedRecall.graceEndMillis(), true));
             // A late retry must not report a grant once the next owner has the lock.
             session.requests().update(number, new Outcome.Refused(ErrorCode.CANCELLED));
             // Notify before the next grant, because version 1 clients receive no recalls.
@@ -201,7 +204,7 @@ final class Claims {
         }
         // An extension may have set a deadline that falls within the minimum hold.
         endHold(at, session, hold.claim(), HoldRecord.Outcome.TIME_LIMIT);
-        if (forced == null) {
+        if (forcedRecall == null) {
             notices.add(
                     new Notice.HoldEnded(
                             session.id(), number, hold.token(), EndReason.MAX_HOLD_REACHED));
@@ -221,9 +224,9 @@ final class Claims {
     /** Resumes the grants that exceeded the budget of earlier entries. */
     void admitDeferred(LogPosition at) {
         while (!locks.deferred().isEmpty() && budget.tryCharge(1)) {
-            LockName next = locks.deferred().iterator().next();
-            locks.deferred().remove(next);
-            admitWaiters(at, next);
+            LockName name = locks.deferred().iterator().next();
+            locks.deferred().remove(name);
+            admitWaiters(at, name);
         }
     }
 
@@ -268,13 +271,16 @@ final class Claims {
         if (hold != null) {
             reports.ended(hold, cause);
         }
-        Grant rest = hold == null ? null : hold.withoutSession(clockMillis, chargedClient(session));
+        Grant reservation =
+                hold == null ? null : hold.withoutSession(clockMillis, chargedClient(session));
         if (hold != null && hold.sinceMillis() != 0 && hold.spare().isEmpty()) {
             heldMillis.add(clockMillis - hold.sinceMillis());
         }
-        if (hold != null && rest != null && session.recalls().forced(claim.number()) == null) {
+        if (hold != null
+                && reservation != null
+                && session.recalls().forced(claim.number()) == null) {
             session.remove(claim);
-            locks.replace(hold, rest);
+            locks.replace(hold, reservation);
         } else {
             stopHolding(at, session, claim);
         }
@@ -295,6 +301,7 @@ final class Claims {
         passOn(at, claim);
     }
 
+    /** Releases the claim's locks, and grants them to waiters within the entry's budget. */
     private void passOn(LogPosition at, Claim claim) {
         if (rules.passesSetsByCaller()) {
             rounds.holdEnds(claim, clockMillis);
@@ -302,17 +309,17 @@ final class Claims {
         locks.passOn(claim, withinBudget(at));
     }
 
-    private Grant grantWaiter(LogPosition at, Claim next) {
-        Grant grant = grant(at, next);
-        Outcome.Granted granted = new Outcome.Granted(grant.token(), grant.deadlineMillis());
-        Session session = sessions.get(next.session());
-        session.removeWait(next);
-        session.addHold(next);
+    private Grant grantWaiter(LogPosition at, Claim waiter) {
+        Grant grant = grant(at, waiter);
+        Outcome.Granted outcome = new Outcome.Granted(grant.token(), grant.deadlineMillis());
+        Session session = sessions.get(waiter.session());
+        session.removeWait(waiter);
+        session.addHold(waiter);
         // A retry must learn of the grant, not that the request was queued.
-        session.requests().update(next.number(), granted);
+        session.requests().update(waiter.number(), outcome);
         notices.add(
                 new Notice.WaiterGranted(
-                        next.session(), next.number(), grant.token(), grant.deadlineMillis()));
+                        waiter.session(), waiter.number(), grant.token(), grant.deadlineMillis()));
         return grant;
     }
 

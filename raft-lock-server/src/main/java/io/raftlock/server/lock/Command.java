@@ -77,7 +77,7 @@ public sealed interface Command {
      * Records that all members can read this format of entries and snapshots.
      *
      * <p>There is one number for the cluster rather than one per member: no decision needs more,
-     * and it requires no command that an older version cannot read.
+     * and a single number requires no command that an older version cannot read.
      */
     record RaiseFormat(int format) implements Command {}
 
@@ -150,15 +150,18 @@ public sealed interface Command {
     }
 
     /**
-     * Wraps a command that may end holds with its sender and reason. These are only recorded in the
-     * history; the effect is that of the wrapped command.
+     * Attaches a sender and a reason to a command that may end holds. Both are only recorded in the
+     * lock history; the effect is that of the wrapped command.
      */
     record Attributed(String user, String reason, Command command) implements Command {
         public Attributed {
             Invariant.check(mayCarry(command.kind()), "only an operator's command is attributed");
         }
 
-        /** Marks the close of a session as given up by its own client. The user is empty. */
+        /**
+         * Wraps a close to record that the session's own client gave up its lease. The user is
+         * empty.
+         */
         public static Attributed givenUp(CloseSession close) {
             return new Attributed("", "", close);
         }
@@ -167,6 +170,7 @@ public sealed interface Command {
             return user.isEmpty() && command instanceof CloseSession;
         }
 
+        /** Whether a command of this kind may be wrapped. */
         public static boolean mayCarry(Kind kind) {
             return kind == Kind.FORCE_RELEASE
                     || kind == Kind.FORCE_RELEASE_OF_SESSION
@@ -180,7 +184,7 @@ public sealed interface Command {
      * Tells the history how the cluster clock relates to the leader's wall clock. Changes no state.
      *
      * @param afterMillis the cluster time after which the offset applies, for the rest of this term
-     * @param offsetMillis the time since the epoch minus the cluster clock
+     * @param offsetMillis the Unix time minus the cluster clock
      */
     record AnnounceClock(long afterMillis, long offsetMillis) implements Command {}
 
@@ -195,18 +199,18 @@ public sealed interface Command {
      */
     record Numbered(Request.Numbered request, ExtraTerms extras) implements Command {
         public Numbered {
-            if (request instanceof Request.AcquireWithExtras with) {
-                request = with.acquire();
-                extras = with.extras();
-            } else if (request instanceof Request.CountDown down) {
+            if (request instanceof Request.AcquireWithExtras withExtras) {
+                request = withExtras.acquire();
+                extras = withExtras.extras();
+            } else if (request instanceof Request.CountDown countDown) {
                 request =
                         new Request.CountDownWithLifetime(
-                                down.session(),
-                                down.number(),
-                                down.answeredUpTo(),
-                                down.name(),
-                                down.count(),
-                                down.by(),
+                                countDown.session(),
+                                countDown.number(),
+                                countDown.answeredUpTo(),
+                                countDown.name(),
+                                countDown.count(),
+                                countDown.by(),
                                 0);
             } else if (request instanceof Request.ResizeSemaphore resize) {
                 request =
@@ -245,7 +249,8 @@ public sealed interface Command {
 
         @Override
         public int requiredFormat() {
-            return request instanceof Request.Transact keys && keys.transaction().comparesVersions()
+            return request instanceof Request.Transact transact
+                            && transact.transaction().comparesVersions()
                     ? Snapshot.NESTING_FORMAT
                     : Math.max(kind().format(), extras.format());
         }
@@ -363,7 +368,7 @@ public sealed interface Command {
             return TABLE.find(code);
         }
 
-        /** Its code in logs on disk, which is never reused. */
+        /** Returns the code that identifies this kind in the log. Codes are never reused. */
         public int code() {
             return code;
         }

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Formats the message for a deadlock. It is replicated state, so it must not depend on the locale.
+ * Formats the message for a deadlock. The message is replicated state, so it must not depend on the
+ * locale.
  */
 final class DeadlockText {
     private static final int MAX_LINKS = 6;
@@ -20,17 +21,19 @@ final class DeadlockText {
     static String of(
             List<Deadlocks.Link> cycle, Function<SessionId, ClientMetadata> clients, Rules rules) {
         StringBuilder text = new StringBuilder("waiting would never end: ");
-        int last = cycle.size() - 1;
-        for (int at = 0; at <= last; at++) {
-            if (at == MAX_LINKS - 1 && at < last) {
-                text.append("and so on, over ").append(last - at).append(" more owners, to ");
-                at = last;
+        int lastIndex = cycle.size() - 1;
+        for (int index = 0; index <= lastIndex; index++) {
+            if (index == MAX_LINKS - 1 && index < lastIndex) {
+                text.append("and so on, over ")
+                        .append(lastIndex - index)
+                        .append(" more owners, to ");
+                index = lastIndex;
             }
-            Deadlocks.Link link = cycle.get(at);
+            Deadlocks.Link link = cycle.get(index);
             text.append(shortened(link.lock().value()))
                     .append(link.isHold() ? " is held by " : " was asked for earlier by ")
-                    .append(at == last ? "this owner" : owner(link.by(), clients, rules))
-                    .append(at == last ? "" : ", who waits: ");
+                    .append(index == lastIndex ? "this owner" : owner(link.by(), clients, rules))
+                    .append(index == lastIndex ? "" : ", who waits: ");
         }
         return truncate(text.toString());
     }
@@ -59,10 +62,10 @@ final class DeadlockText {
     private static String truncate(String text) {
         String truncated = text;
         while (utf8Length(truncated) > ProtocolLimits.MAX_METADATA_BYTES) {
-            int points = truncated.codePointCount(0, truncated.length());
+            int codePoints = truncated.codePointCount(0, truncated.length());
             truncated =
                     truncated.substring(
-                            0, truncated.offsetByCodePoints(0, points - 1 - points / 10));
+                            0, truncated.offsetByCodePoints(0, codePoints - 1 - codePoints / 10));
         }
         return truncated;
     }

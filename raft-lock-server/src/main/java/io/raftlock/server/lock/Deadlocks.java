@@ -30,7 +30,7 @@ final class Deadlocks {
      *
      * @param lock the awaited lock
      * @param by the claim that blocks the waiter
-     * @param isHold true if that claim holds the lock, false if it is ahead in the queue
+     * @param isHold true if the blocking claim holds the lock, false if it is ahead in the queue
      */
     record Link(LockName lock, Claim by, boolean isHold) {}
 
@@ -38,7 +38,7 @@ final class Deadlocks {
     private static final class Waiter {
         private final Owner owner;
         private final Claim wait;
-        private final List<Held> holds = new ArrayList<>();
+        private final List<BlockingHold> holds = new ArrayList<>();
         private boolean isStuck = true;
 
         private Waiter(Claim wait) {
@@ -47,17 +47,17 @@ final class Deadlocks {
         }
     }
 
-    private record Held(Awaited of, Waiter by, Claim claim) {}
+    private record BlockingHold(AwaitedLock lock, Waiter holder, Claim claim) {}
 
     /** A lock that an owner in this search waits for, and the holds of its waiting holders. */
-    private static final class Awaited {
+    private static final class AwaitedLock {
         private final Lock lock;
-        private final List<Held> holds = new ArrayList<>();
+        private final List<BlockingHold> holds = new ArrayList<>();
 
         /** The permits of the holders that are still presumed stuck. */
         private long stuckPermits;
 
-        private Awaited(Lock lock) {
+        private AwaitedLock(Lock lock) {
             this.lock = lock;
         }
     }
@@ -68,7 +68,7 @@ final class Deadlocks {
     private final Waiter requester;
     private final LinkedHashMap<Owner, Waiter> byOwner = new LinkedHashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
-    private final LinkedHashMap<LockName, Awaited> awaited = new LinkedHashMap<>();
+    private final LinkedHashMap<LockName, AwaitedLock> awaitedLocks = new LinkedHashMap<>();
 
     private Deadlocks(Locks locks, BlockedOwners blocked, WorkBudget.Search search, Claim claim) {
         this.locks = locks;
@@ -104,19 +104,19 @@ final class Deadlocks {
                 if (!search.step()) {
                     return;
                 }
-                Lock lock = awaited.containsKey(name) ? null : locks.find(name);
+                Lock lock = awaitedLocks.containsKey(name) ? null : locks.find(name);
                 // Anybody may open a latch.
                 if (lock != null && lock.kind() != LockMode.Kind.LATCH) {
-                    Awaited next = new Awaited(lock);
-                    awaited.put(name, next);
+                    AwaitedLock awaitedLock = new AwaitedLock(lock);
+                    awaitedLocks.put(name, awaitedLock);
                     blocked.holdsOfBlockedOwners(lock, requester.owner, search)
-                            .forEach(hold -> addHold(next, hold));
+                            .forEach(hold -> addHold(awaitedLock, hold));
                 }
             }
         }
     }
 
-    private void addHold(Awaited lock, Grant hold) {
+    private void addHold(AwaitedLock lock, Grant hold) {
         Claim wait = hold.hasDeadline() ? null : waitOfHolder(hold);
         if (wait == null) {
             return;
@@ -127,9 +127,9 @@ final class Deadlocks {
             byOwner.put(holder.owner, holder);
             waiters.add(holder);
         }
-        Held held = new Held(lock, holder, hold.claim());
-        holder.holds.add(held);
-        lock.holds.add(held);
+        BlockingHold blockingHold = new BlockingHold(lock, holder, hold.claim());
+        holder.holds.add(blockingHold);
+        lock.holds.add(blockingHold);
         lock.stuckPermits += hold.claim().permits();
     }
 
@@ -152,7 +152,9 @@ final class Deadlocks {
                 }
                 if (waiter.isStuck && !isBlocked(waiter)) {
                     waiter.isStuck = false;
-                    waiter.holds.forEach(held -> held.of.stuckPermits -= held.claim.permits());
+                    waiter.holds.forEach(
+                            blockingHold ->
+                                    blockingHold.lock.stuckPermits -= blockingHold.claim.permits());
                     hasChanged = true;
                 }
             }
@@ -162,7 +164,7 @@ final class Deadlocks {
 
     private boolean isBlocked(Waiter waiter) {
         for (LockName name : waiter.wait.names()) {
-            Awaited lock = search.step() ? awaited.get(name) : null;
+            AwaitedLock lock = search.step() ? awaitedLocks.get(name) : null;
             if (lock != null && lock.stuckPermits > 0 && isBlocked(waiter, lock)) {
                 return true;
             }
@@ -170,7 +172,7 @@ final class Deadlocks {
         return false;
     }
 
-    private boolean isBlocked(Waiter waiter, Awaited awaitedLock) {
+    private boolean isBlocked(Waiter waiter, AwaitedLock awaitedLock) {
         Lock lock = awaitedLock.lock;
         Claim upgrade =
                 requester.wait.name().equals(lock.name()) && lock.isUpgrade(requester.wait)
@@ -183,20 +185,20 @@ final class Deadlocks {
                 return isUpgradeStuck;
             }
         }
-        long room = lock.limit() - awaitedLock.stuckPermits;
-        return waiter.wait.permits() > room
-                || lock.hasUntimedAhead(waiter.wait, (int) room, search);
+        long availablePermits = lock.limit() - awaitedLock.stuckPermits;
+        return waiter.wait.permits() > availablePermits
+                || lock.hasUntimedAhead(waiter.wait, (int) availablePermits, search);
     }
 
     /** Returns how many of the stuck permits belong to the upgrading owner's read hold. */
-    private int ownPermits(Claim upgrade, Awaited lock) {
+    private int ownPermits(Claim upgrade, AwaitedLock lock) {
         Waiter owner = byOwner.get(upgrade.owner());
         if (owner == null || !owner.isStuck) {
             return 0;
         }
-        for (Held held : owner.holds) {
-            if (!search.step() || held.of == lock) {
-                return held.claim.permits();
+        for (BlockingHold blockingHold : owner.holds) {
+            if (!search.step() || blockingHold.lock == lock) {
+                return blockingHold.claim.permits();
             }
         }
         return 0;
@@ -204,31 +206,34 @@ final class Deadlocks {
 
     /** Returns the shortest path through stuck owners back to the requester. */
     private List<Link> cycle() {
-        record Path(@Nullable Path before, @Nullable Link link, Waiter end) {}
+        record Path(@Nullable Path previous, @Nullable Link link, Waiter end) {}
 
         ArrayDeque<Path> frontier = new ArrayDeque<>(List.of(new Path(null, null, requester)));
-        Set<Owner> seen = new LinkedHashSet<>();
+        Set<Owner> visitedOwners = new LinkedHashSet<>();
         Set<LockName> visitedLocks = new LinkedHashSet<>();
         while (!frontier.isEmpty()) {
             Path path = frontier.remove();
             if (path.end == requester && path.link != null) {
                 ArrayDeque<Link> links = new ArrayDeque<>();
-                for (Path at = path; at != null && at.link != null; at = at.before) {
+                for (Path at = path; at != null && at.link != null; at = at.previous) {
                     links.addFirst(at.link);
                 }
                 return List.copyOf(links);
             }
             for (LockName name : path.end.wait.names()) {
-                Awaited lock = awaited.get(name);
+                AwaitedLock lock = awaitedLocks.get(name);
                 // The path back from an upgrade can lead through its own lock again.
                 if (lock == null || (path.end != requester && !visitedLocks.add(name))) {
                     continue;
                 }
-                for (Held held : lock.holds) {
-                    boolean isOwn = held.by == path.end;
-                    if (held.by.isStuck && !isOwn && seen.add(held.by.owner)) {
-                        Claim by = held.claim;
-                        frontier.add(new Path(path, new Link(name, by, true), held.by));
+                for (BlockingHold blockingHold : lock.holds) {
+                    boolean isOwnHold = blockingHold.holder == path.end;
+                    if (blockingHold.holder.isStuck
+                            && !isOwnHold
+                            && visitedOwners.add(blockingHold.holder.owner)) {
+                        Claim blocker = blockingHold.claim;
+                        frontier.add(
+                                new Path(path, new Link(name, blocker, true), blockingHold.holder));
                     }
                 }
             }

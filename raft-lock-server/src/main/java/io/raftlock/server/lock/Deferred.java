@@ -9,8 +9,9 @@ import java.util.List;
  *
  * @param admissions the locks with more grantable waiters than one entry could grant, in order
  * @param passes the state of the waiting sets that have been bypassed
- * @param reviewMillis the cluster time of the next review of the locks that sets keep free
- * @param reviewedUpTo the name after which that review resumes; empty to start over
+ * @param reviewMillis the cluster time of the next {@linkplain SetPassing review} of the free locks
+ *     that waiting sets block
+ * @param reviewedUpTo the lock name after which the review resumes; empty to start over
  */
 public record Deferred(
         List<LockName> admissions, List<SetPass> passes, long reviewMillis, String reviewedUpTo) {

@@ -32,7 +32,7 @@ final class Epoch {
         return graceEndMillis;
     }
 
-    /** Returns the token or id that belongs to that position. */
+    /** Returns the token or id that a command at the given log position assigns. */
     long numberAt(LogPosition at) {
         return base + at.value();
     }

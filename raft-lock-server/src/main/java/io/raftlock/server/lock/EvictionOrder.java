@@ -14,11 +14,13 @@ import java.util.TreeSet;
  * client that keeps opening latches thus does not displace those of other clients.
  */
 final class EvictionOrder {
-    private record Share(int latches, String client) {}
+    private record ClientCount(int latches, String client) {}
 
     private final LinkedHashMap<String, TreeMap<Long, LockName>> byClient = new LinkedHashMap<>();
-    private final TreeSet<Share> shares =
-            new TreeSet<>(Comparator.comparingInt(Share::latches).thenComparing(Share::client));
+    private final TreeSet<ClientCount> counts =
+            new TreeSet<>(
+                    Comparator.comparingInt(ClientCount::latches)
+                            .thenComparing(ClientCount::client));
 
     /**
      * Adds or removes a latch. Idempotent.
@@ -27,24 +29,25 @@ final class EvictionOrder {
      */
     void set(LatchRecord latch, long sequence, boolean isEvictable) {
         String client = latch.client();
-        TreeMap<Long, LockName> own = byClient.computeIfAbsent(client, any -> new TreeMap<>());
-        shares.remove(new Share(own.size(), client));
+        TreeMap<Long, LockName> clientLatches =
+                byClient.computeIfAbsent(client, any -> new TreeMap<>());
+        counts.remove(new ClientCount(clientLatches.size(), client));
         if (isEvictable) {
-            own.put(sequence, latch.name());
+            clientLatches.put(sequence, latch.name());
         } else {
-            own.remove(sequence);
+            clientLatches.remove(sequence);
         }
-        if (own.isEmpty()) {
+        if (clientLatches.isEmpty()) {
             byClient.remove(client);
         } else {
-            shares.add(new Share(own.size(), client));
+            counts.add(new ClientCount(clientLatches.size(), client));
         }
     }
 
     /** Returns the latch to evict, or null if there is none. */
     @Nullable LockName next() {
-        TreeMap<Long, LockName> own =
-                shares.isEmpty() ? null : byClient.get(shares.last().client());
-        return own == null ? null : own.firstEntry().getValue();
+        TreeMap<Long, LockName> clientLatches =
+                counts.isEmpty() ? null : byClient.get(counts.last().client());
+        return clientLatches == null ? null : clientLatches.firstEntry().getValue();
     }
 }

@@ -20,13 +20,14 @@ final class FairQueue {
     private final LinkedHashMap<Owner, Place> waiters;
 
     /** Null until a waiter asks for more than one permit. */
-    private @Nullable LargeRequests large;
+    private @Nullable LargeRequests largeRequests;
 
     private long lastPlace;
 
     /** The number of waiters that are lock sets. */
-    private int sets;
+    private int setCount;
 
+    /** A waiter and its sequence number, which is lower for earlier waiters. */
     private record Place(Claim claim, long number) {}
 
     FairQueue(long generation) {
@@ -37,9 +38,9 @@ final class FairQueue {
     private FairQueue(long generation, FairQueue older) {
         this.generation = generation;
         waiters = new LinkedHashMap<>(older.waiters);
-        large = older.large;
+        largeRequests = older.largeRequests;
         lastPlace = older.lastPlace;
-        sets = older.sets;
+        setCount = older.setCount;
     }
 
     private FairQueue writableIn(long current) {
@@ -60,7 +61,7 @@ final class FairQueue {
 
     /** Whether any waiter is a lock set. */
     boolean hasSets() {
-        return sets > 0;
+        return setCount > 0;
     }
 
     int size() {
@@ -76,10 +77,11 @@ final class FairQueue {
                 queue.waiters.put(claim.owner(), new Place(claim, queue.lastPlace)) == null,
                 "an owner waits once for a lock");
         if (claim.permits() > 1) {
-            queue.large = queue.large == null ? new LargeRequests() : queue.large;
-            queue.large.add(claim, queue.lastPlace);
+            queue.largeRequests =
+                    queue.largeRequests == null ? new LargeRequests() : queue.largeRequests;
+            queue.largeRequests.add(claim, queue.lastPlace);
         }
-        queue.sets += claim.lock().isSet() ? 1 : 0;
+        queue.setCount += claim.lock().isSet() ? 1 : 0;
         return queue;
     }
 
@@ -90,10 +92,10 @@ final class FairQueue {
         if (place == null) {
             throw new IllegalStateException("invariant broken: a waiter is in its queue");
         }
-        if (queue.large != null) {
-            queue.large.remove(claim, place.number());
+        if (queue.largeRequests != null) {
+            queue.largeRequests.remove(claim, place.number());
         }
-        queue.sets -= claim.lock().isSet() ? 1 : 0;
+        queue.setCount -= claim.lock().isSet() ? 1 : 0;
         return queue;
     }
 
@@ -103,13 +105,13 @@ final class FairQueue {
         return inOrder.hasNext() ? inOrder.next().claim() : null;
     }
 
-    List<Claim> first(int most) {
-        return waiters.values().stream().limit(most).map(Place::claim).toList();
+    List<Claim> first(int maxCount) {
+        return waiters.values().stream().limit(maxCount).map(Place::claim).toList();
     }
 
     /** Returns the waiters that request more than {@code permits}, which must be at least 1. */
     List<Claim> above(int permits) {
-        return large == null ? List.of() : large.above(permits);
+        return largeRequests == null ? List.of() : largeRequests.above(permits);
     }
 
     /**
@@ -117,9 +119,9 @@ final class FairQueue {
      * be at least 1. A claim that is not yet queued counts as last.
      */
     boolean hasUntimedAhead(Claim claim, int permits, WorkBudget.Search search) {
-        Place own = waiters.get(claim.owner());
-        return large != null
-                && large.hasUntimedAbove(
-                        permits, own == null ? Long.MAX_VALUE : own.number(), search);
+        Place place = waiters.get(claim.owner());
+        return largeRequests != null
+                && largeRequests.hasUntimedAbove(
+                        permits, place == null ? Long.MAX_VALUE : place.number(), search);
     }
 }

@@ -67,7 +67,7 @@ final class Footprint {
         bytes += delta;
     }
 
-    /** Returns the size of a client's counts, and of its shares of the tables. */
+    /** Returns the size of a client's {@link Usage} and of its entries in {@link TableShares}. */
     static long ofClient(String name) {
         return CLIENT_BYTES + ofText(name);
     }
@@ -78,9 +78,9 @@ final class Footprint {
     }
 
     static long ofAnswer(Outcome outcome) {
-        if (outcome instanceof Outcome.Transacted done) {
+        if (outcome instanceof Outcome.Transacted transacted) {
             long total = ANSWER_BYTES + RESULT_BYTES;
-            for (KeyResult.Key key : done.result().keys()) {
+            for (KeyResult.Key key : transacted.result().keys()) {
                 total += RESULT_KEY_BYTES + ofValue(key.value());
             }
             return total;

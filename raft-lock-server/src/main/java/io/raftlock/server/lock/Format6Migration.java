@@ -12,7 +12,7 @@ final class Format6Migration {
         Latches latches = locks.latches();
         for (LatchRecord latch : latches.snapshot()) {
             if (latch.remaining() == latch.count()) {
-                // It was only read or awaited.
+                // The latch was only read or awaited, never counted down.
                 latches.remove(latch.name());
             } else {
                 latches.pinChanged(latch.name());

@@ -59,12 +59,12 @@ public record Grant(
                 Handover.ofKey(client, value));
     }
 
-    /** Returns the value of a key, or null for any other hold. */
+    /** Returns the value of a Redis key, or null for any other hold. */
     @Nullable Bytes value() {
         return handover == null ? null : handover.value();
     }
 
-    /** Returns the client that has set a key, or null for any other hold. */
+    /** Returns the client that set this Redis key, or null for any other hold. */
     @Nullable String keyOwner() {
         return handover == null || handover.value() == null ? null : handover.client();
     }
@@ -89,8 +89,8 @@ public record Grant(
         return spare.isEmpty() ? token : spare.first() + spare.count() - 1;
     }
 
-    Grant with(SpareTokens next) {
-        return new Grant(claim, token, sinceMillis, deadlineMillis, next, handover);
+    Grant with(SpareTokens spareTokens) {
+        return new Grant(claim, token, sinceMillis, deadlineMillis, spareTokens, handover);
     }
 
     boolean hasDeadline() {
@@ -101,7 +101,10 @@ public record Grant(
         return hasDeadline() && deadlineMillis <= clockMillis;
     }
 
-    /** Returns the end of the minimum hold, or 0 if there is none. */
+    /**
+     * Returns the cluster time until which the lock stays unavailable even if it is released, or 0
+     * if there is no such minimum hold.
+     */
     long minEndMillis() {
         long minHoldMillis = claim.lock().terms().minHoldMillis();
         return Math.max(

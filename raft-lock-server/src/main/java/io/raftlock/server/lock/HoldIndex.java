@@ -69,25 +69,25 @@ final class HoldIndex {
     }
 
     /**
-     * Returns holds with this token that end by that time, oldest first.
+     * Returns holds with this token that end by {@code endMillis}, oldest first.
      *
-     * @param most the maximum number of holds; those that end first are chosen
+     * @param maxCount the maximum number of holds; those that end first are chosen
      */
-    List<Grant> withToken(long token, long endMillis, int most) {
+    List<Grant> withToken(long token, long endMillis, int maxCount) {
         if (byToken.isEmpty()) {
             return List.of();
         }
         Grant probe = new Grant(byToken.first().hold().claim(), token, Long.MIN_VALUE);
-        List<Sequenced> found = new ArrayList<>();
-        for (Sequenced next : byToken.tailSet(new Sequenced(probe, 0), true)) {
-            if (found.size() == most
-                    || next.hold().token() != token
-                    || next.endMillis() > endMillis) {
+        List<Sequenced> matches = new ArrayList<>();
+        for (Sequenced candidate : byToken.tailSet(new Sequenced(probe, 0), true)) {
+            if (matches.size() == maxCount
+                    || candidate.hold().token() != token
+                    || candidate.endMillis() > endMillis) {
                 break;
             }
-            found.add(next);
+            matches.add(candidate);
         }
-        found.sort(Comparator.comparingLong(Sequenced::sequence));
-        return found.stream().map(Sequenced::hold).toList();
+        matches.sort(Comparator.comparingLong(Sequenced::sequence));
+        return matches.stream().map(Sequenced::hold).toList();
     }
 }

@@ -18,12 +18,13 @@ public interface HoldObserver {
     /** Called when a hold ends, once for each of its locks. */
     default void ended(HoldRecord hold) {}
 
+    /** Called when the leader announces the offset between its wall clock and the cluster clock. */
     default void clockAnnounced(Command.AnnounceClock clock) {}
 
     /**
      * Called after an entry has been applied.
      *
-     * @param previous the {@linkplain HoldReports#position position} of the state before it
+     * @param previous the {@linkplain HoldReports#position position} of the state before the entry
      */
     default void entryApplied(long previous, long position, long clockMillis) {}
 }

@@ -16,20 +16,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Reports holds to the history. Nothing here is replicated or affects an outcome. Owned by the
- * state machine.
+ * Reports grants and ended holds to a {@link HoldObserver}, for the lock history. Nothing here is
+ * replicated or affects an outcome. Owned by the state machine.
  */
 public final class HoldReports {
     /**
      * The maximum number of pending forced releases to track. Those of the oldest holds are dropped
      * first.
      */
-    private static final int MAX_FORCED = 1_024;
+    private static final int MAX_FORCED_RELEASES = 1_024;
 
     private final Sessions sessions;
     private final Access access;
     private final Locks locks;
-    private final TreeMap<Grant, Operator> forced =
+    private final TreeMap<Grant, Operator> forcedReleases =
             new TreeMap<>(
                     Comparator.comparingLong(Grant::token)
                             .thenComparing(Grant::claim, Claim.ORDER)
@@ -39,13 +39,15 @@ public final class HoldReports {
     private long position;
     private long entryPosition;
     private long clockMillis;
+
+    /** The number of hold records that the current entry has produced. */
     private int ordinal;
 
     /** The sender of the current command, if the log records one. */
     private @Nullable Operator operator;
 
     /** The user that the current command removes, which {@link Access} no longer knows. */
-    private @Nullable User removed;
+    private @Nullable User removedUser;
 
     /** Whether the current command closes a session whose client has given up its lease. */
     private boolean isGivenUp;
@@ -59,8 +61,9 @@ public final class HoldReports {
         this.position = position;
     }
 
-    public void sendTo(HoldObserver next) {
-        observer = next;
+    /** Sets the observer that receives all further events. */
+    public void sendTo(HoldObserver newObserver) {
+        observer = newObserver;
     }
 
     /**
@@ -71,21 +74,21 @@ public final class HoldReports {
         return position;
     }
 
-    /** Describes up to {@code most} current holds of the lock, oldest first. */
-    public List<HoldRecord> holdsOf(LockName name, int most) {
+    /** Describes up to {@code maxCount} current holds of the lock, oldest first. */
+    public List<HoldRecord> holdsOf(LockName name, int maxCount) {
         Lock lock = locks.find(name);
         return lock == null || lock.kind() == LockMode.Kind.LATCH
                 ? List.of()
-                : lock.grants(most).stream()
+                : lock.grants(maxCount).stream()
                         .map(hold -> record(HoldRecord.Id.OPEN, name, hold, Outcome.HELD, null))
                         .toList();
     }
 
-    /** Returns the queue lengths of up to {@code most} locks, oldest queue first. */
-    public Map<LockName, Integer> queueLengths(int most) {
+    /** Returns the queue lengths of up to {@code maxCount} locks, oldest queue first. */
+    public Map<LockName, Integer> queueLengths(int maxCount) {
         Map<LockName, Integer> lengths = new LinkedHashMap<>();
         locks.totals().queues().awaited().stream()
-                .limit(most)
+                .limit(maxCount)
                 .forEachOrdered(name -> lengths.put(name, locks.get(name).waiterCount()));
         return lengths;
     }
@@ -98,7 +101,7 @@ public final class HoldReports {
 
     void endCommand() {
         operator = null;
-        removed = null;
+        removedUser = null;
         isGivenUp = false;
     }
 
@@ -113,7 +116,7 @@ public final class HoldReports {
     }
 
     void removing(User user) {
-        removed = user;
+        removedUser = user;
     }
 
     void announce(Command.AnnounceClock clock) {
@@ -137,24 +140,25 @@ public final class HoldReports {
      * grace period.
      */
     void forcing(Grant hold, String reason) {
-        forced.put(hold, new Operator(operator == null ? "" : operator.name(), reason));
-        if (forced.size() > MAX_FORCED) {
-            forced.remove(forced.firstKey());
+        forcedReleases.put(hold, new Operator(operator == null ? "" : operator.name(), reason));
+        if (forcedReleases.size() > MAX_FORCED_RELEASES) {
+            forcedReleases.remove(forcedReleases.firstKey());
         }
     }
 
     /** Reports the end of a hold. Must be called before the hold is removed from its session. */
     void ended(Grant hold, Outcome cause) {
         Claim claim = hold.claim();
-        Operator earlier = forced.isEmpty() ? null : forced.remove(hold);
+        Operator forcingOperator = forcedReleases.isEmpty() ? null : forcedReleases.remove(hold);
         if (isLatch(claim)) {
             return;
         }
-        Operator by = operator == null ? earlier : operator;
-        Outcome outcome = outcome(hold, cause, by != null);
+        Operator endedBy = operator == null ? forcingOperator : operator;
+        Outcome outcome = outcome(hold, cause, endedBy != null);
         for (LockName name : claim.names()) {
             HoldRecord.Id id = new HoldRecord.Id(entryPosition, ordinal++);
-            observer.ended(record(id, name, hold, outcome, outcome == Outcome.FORCED ? by : null));
+            observer.ended(
+                    record(id, name, hold, outcome, outcome == Outcome.FORCED ? endedBy : null));
         }
     }
 
@@ -162,7 +166,7 @@ public final class HoldReports {
         if (cause == Outcome.SESSION_EXPIRED) {
             return cause;
         }
-        if (hasOperator || removed != null || isRecalledByForce(hold) || isRevokedKey(hold)) {
+        if (hasOperator || removedUser != null || isRecalledByForce(hold) || isRevokedKey(hold)) {
             return Outcome.FORCED;
         }
         if (isGivenUp) {
@@ -179,7 +183,10 @@ public final class HoldReports {
                 && sessions.get(claim.session()).recalls().forced(claim.number()) != null;
     }
 
-    /** Recognizes a revoked key by its missing value, which, like a recall, survives a snapshot. */
+    /**
+     * Whether the hold is a Redis key that is being released by force. Such a key has lost its
+     * value, so it can be recognized even after loading a snapshot, as a recalled hold can.
+     */
     private static boolean isRevokedKey(Grant hold) {
         Handover handover = hold.handover();
         return handover != null
@@ -189,18 +196,22 @@ public final class HoldReports {
     }
 
     private HoldRecord record(
-            HoldRecord.Id id, LockName name, Grant hold, Outcome outcome, @Nullable Operator by) {
+            HoldRecord.Id id,
+            LockName name,
+            Grant hold,
+            Outcome outcome,
+            @Nullable Operator endedBy) {
         SessionId sessionId = hold.claim().session();
         ClientMetadata client;
         User user;
         if (hold.isReservation()) {
-            // A reservation keeps only the quota name, which is the user name if there is one.
+            // A reservation records only whose quota it uses: the user's, if there is a user.
             client = new ClientMetadata(hold.toEntry().client(), "", 0);
             user = access.find(client.name());
         } else {
             Session session = sessions.get(sessionId);
             client = session.metadata();
-            user = removed == null ? access.find(session.user()) : removed;
+            user = removedUser == null ? access.find(session.user()) : removedUser;
         }
         return new HoldRecord(
                 id,
@@ -216,8 +227,8 @@ public final class HoldReports {
                 outcome == Outcome.HELD ? 0 : clockMillis,
                 false,
                 outcome,
-                by == null ? "" : by.name(),
-                by == null ? "" : by.reason());
+                endedBy == null ? "" : endedBy.name(),
+                endedBy == null ? "" : endedBy.reason());
     }
 
     private static HoldRecord.Kind kind(Grant hold) {

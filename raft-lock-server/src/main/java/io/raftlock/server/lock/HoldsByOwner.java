@@ -9,8 +9,8 @@ import java.util.TreeSet;
 /**
  * Tracks whether an owner within a session holds any lock. Owned by the state machine.
  *
- * <p>Only waits need this, whereas every grant and release would pay for an index. The holds are
- * therefore scanned, and indexed only while the session has many.
+ * <p>Only waits need the answer, whereas every grant and release would have to update an index. The
+ * holds are therefore scanned, and indexed only while the session has many.
  */
 final class HoldsByOwner {
     private static final int MAX_SCANNED = 128;
@@ -23,11 +23,7 @@ final class HoldsByOwner {
     private final Collection<Claim> holds;
     private @Nullable TreeSet<Claim> index;
 
-    /**
-     * Wraps the holds of a session, which must report each change after making it.
-     *
-     * @param holds of the session, which reports each change after it has made it
-     */
+    /** Wraps the holds of a session, which must report each change after making it. */
     HoldsByOwner(Collection<Claim> holds) {
         this.holds = holds;
     }

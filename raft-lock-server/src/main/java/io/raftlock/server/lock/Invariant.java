@@ -9,9 +9,9 @@ public final class Invariant {
      *
      * @throws IllegalStateException if it does not
      */
-    public static void check(boolean holds, String what) {
-        if (!holds) {
-            throw new IllegalStateException("invariant broken: " + what);
+    public static void check(boolean condition, String description) {
+        if (!condition) {
+            throw new IllegalStateException("invariant broken: " + description);
         }
     }
 }

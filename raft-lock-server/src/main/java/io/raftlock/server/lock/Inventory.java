@@ -22,6 +22,9 @@ import java.util.function.ToLongFunction;
 /**
  * Lists locks and sessions for operators. Each call visits a bounded number of them, because no
  * entry can be applied while it runs.
+ *
+ * <p>A {@code page} parameter collects the results, and returns false for the first one that does
+ * not fit.
  */
 public final class Inventory {
     /** The maximum number of locks or sessions that one call visits. */
@@ -57,8 +60,8 @@ public final class Inventory {
     }
 
     /** See {@link LockChunks#copyAfter}. */
-    int copyAfter(long sequence, Lock[] next) {
-        return locks.copyAfter(sequence, next);
+    int copyAfter(long sequence, Lock[] destination) {
+        return locks.copyAfter(sequence, destination);
     }
 
     /** Returns the session's client, or null if the session is not open. */
@@ -70,9 +73,9 @@ public final class Inventory {
     /**
      * Returns the current summary of a lock, or empty if it has since been removed or re-created.
      */
-    Optional<LockSummary> current(Lock earlier) {
-        Lock lock = locks.find(earlier.name());
-        if (lock == null || lock.sequence() != earlier.sequence()) {
+    Optional<LockSummary> current(Lock scannedLock) {
+        Lock lock = locks.find(scannedLock.name());
+        if (lock == null || lock.sequence() != scannedLock.sequence()) {
             return Optional.empty();
         }
         Grant hold = lock.oldestGrant();
@@ -88,21 +91,22 @@ public final class Inventory {
     /**
      * Offers the locks that have waiters to the page until it is full, longest queue first.
      *
-     * @param parties the maximum number of holders, and of waiters, to include per lock
+     * @param maxParties the maximum number of holders, and of waiters, to include per lock
      * @return whether the listing is complete
      */
-    public boolean awaited(Predicate<LockName> isWanted, int parties, Predicate<LockSummary> page) {
-        Collection<LockName> awaited = locks.totals().queues().awaited();
-        return awaited.stream()
+    public boolean awaited(
+            Predicate<LockName> filter, int maxParties, Predicate<LockSummary> page) {
+        Collection<LockName> awaitedLocks = locks.totals().queues().awaited();
+        return awaitedLocks.stream()
                         .limit(MAX_VISITED)
-                        .filter(isWanted)
+                        .filter(filter)
                         .map(locks::get)
                         .sorted(
                                 Comparator.comparingInt(Lock::waiterCount)
                                         .reversed()
                                         .thenComparing(Lock::name))
-                        .allMatch(lock -> page.test(summary(lock, parties)))
-                && awaited.size() <= MAX_VISITED;
+                        .allMatch(lock -> page.test(summary(lock, maxParties)))
+                && awaitedLocks.size() <= MAX_VISITED;
     }
 
     /**
@@ -111,18 +115,18 @@ public final class Inventory {
      *
      * @return whether the listing is complete
      */
-    public boolean locksOf(
-            SessionId id, Predicate<LockName> isWanted, Predicate<LockSummary> page) {
+    public boolean locksOf(SessionId id, Predicate<LockName> filter, Predicate<LockSummary> page) {
         Session session = sessions.find(id);
         if (session == null) {
             return true;
         }
-        int visited = 0;
+        int visitedCount = 0;
         for (Claim claim : session.claims(MAX_VISITED + 1)) {
             for (LockName name : claim.names()) {
-                visited++;
-                if (visited > MAX_VISITED
-                        || (isWanted.test(name) && !page.test(withOnly(claim, locks.get(name))))) {
+                visitedCount++;
+                if (visitedCount > MAX_VISITED
+                        || (filter.test(name)
+                                && !page.test(summaryOfClaim(claim, locks.get(name))))) {
                     return false;
                 }
             }
@@ -130,7 +134,7 @@ public final class Inventory {
         return true;
     }
 
-    private LockSummary withOnly(Claim claim, Lock lock) {
+    private LockSummary summaryOfClaim(Claim claim, Lock lock) {
         Grant hold = lock.grantOf(claim);
         return new LockSummary(
                 lock.name(),
@@ -142,14 +146,14 @@ public final class Inventory {
     }
 
     /** Returns a lock with its first holders and waiters, or empty if it is not in use. */
-    public Optional<LockSummary> lock(LockName name, int parties) {
-        return Optional.ofNullable(locks.find(name)).map(lock -> summary(lock, parties));
+    public Optional<LockSummary> lock(LockName name, int maxParties) {
+        return Optional.ofNullable(locks.find(name)).map(lock -> summary(lock, maxParties));
     }
 
     /** Returns holds of the lock that have this token, as their own or as a spare one. */
-    public List<Grant> holdsWithToken(LockName name, long token, int most) {
+    public List<Grant> holdsWithToken(LockName name, long token, int maxCount) {
         Lock lock = locks.find(name);
-        return lock == null ? List.of() : lock.withToken(token, most);
+        return lock == null ? List.of() : lock.withToken(token, maxCount);
     }
 
     /**
@@ -160,14 +164,14 @@ public final class Inventory {
      * @return the next cursor, or empty at the end
      */
     public Optional<String> stored(String afterName, Predicate<StoredEntry> page) {
-        String last = afterName;
-        int visited = 0;
-        for (List<StoredEntry> ofName : locks.totals().stored().after(afterName)) {
-            visited++;
-            if (visited > MAX_VISITED || !ofName.stream().allMatch(page)) {
-                return Optional.of(last);
+        String cursor = afterName;
+        int visitedCount = 0;
+        for (List<StoredEntry> entries : locks.totals().stored().after(afterName)) {
+            visitedCount++;
+            if (visitedCount > MAX_VISITED || !entries.stream().allMatch(page)) {
+                return Optional.of(cursor);
             }
-            last = ofName.get(0).name().value();
+            cursor = entries.get(0).name().value();
         }
         return Optional.empty();
     }
@@ -181,17 +185,17 @@ public final class Inventory {
         return locks.get(name).limit();
     }
 
-    private LockSummary summary(Lock lock, int parties) {
-        List<LockParty> holding = new ArrayList<>();
-        for (Grant hold : lock.grants(parties)) {
-            holding.add(party(hold));
+    private LockSummary summary(Lock lock, int maxParties) {
+        List<LockParty> holders = new ArrayList<>();
+        for (Grant hold : lock.grants(maxParties)) {
+            holders.add(party(hold));
         }
-        List<LockParty> waiting = new ArrayList<>();
-        for (Claim waiter : lock.waiting(parties)) {
-            waiting.add(waiter(waiter));
+        List<LockParty> waiters = new ArrayList<>();
+        for (Claim waiter : lock.waiting(maxParties)) {
+            waiters.add(waiter(waiter));
         }
         return new LockSummary(
-                lock.name(), lock.kind(), holding, lock.holdCount(), waiting, lock.waiterCount());
+                lock.name(), lock.kind(), holders, lock.holdCount(), waiters, lock.waiterCount());
     }
 
     private LockParty waiter(Claim wait) {
@@ -225,8 +229,8 @@ public final class Inventory {
      */
     public OptionalLong sessions(
             long after, Function<SessionId, Long> silentMillis, Predicate<SessionSummary> page) {
-        long last = after;
-        int visited = 0;
+        long cursor = after;
+        int visitedCount = 0;
         for (Session session : sessions.after(new SessionId(after))) {
             User user = access.find(session.user());
             SessionSummary summary =
@@ -238,11 +242,11 @@ public final class Inventory {
                             silentMillis.apply(session.id()),
                             session.holdCount(),
                             session.waitCount());
-            visited++;
-            if (visited > MAX_VISITED || !page.test(summary)) {
-                return OptionalLong.of(last);
+            visitedCount++;
+            if (visitedCount > MAX_VISITED || !page.test(summary)) {
+                return OptionalLong.of(cursor);
             }
-            last = session.id().value();
+            cursor = session.id().value();
         }
         return OptionalLong.empty();
     }

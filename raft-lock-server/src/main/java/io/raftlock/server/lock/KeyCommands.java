@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Applies the transactions of the Redis port. A key is a reservation with a value, so it expires,
- * is counted and is listed like any other. Owned by the state machine.
+ * is counted and is listed like any other reservation. Owned by the state machine.
  */
 final class KeyCommands {
     private final Locks locks;
@@ -43,16 +43,16 @@ final class KeyCommands {
     }
 
     /** Sets the limits. Existing keys keep their expiry, even if it exceeds the new maximum. */
-    Outcome setLimits(KeyLimits next) {
-        if (!RequestBounds.isDuration(next.maxTtlMillis())
-                || !RequestBounds.isDuration(next.graceMillis())) {
+    Outcome setLimits(KeyLimits newLimits) {
+        if (!RequestBounds.isDuration(newLimits.maxTtlMillis())
+                || !RequestBounds.isDuration(newLimits.graceMillis())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        limits = next.withLongest(Math.max(limits.longestMillis(), next.longestMillis()));
+        limits = newLimits.withLongest(Math.max(limits.longestMillis(), newLimits.longestMillis()));
         return new Outcome.Done();
     }
 
-    /** Whether a name that the transaction may take is free. */
+    /** Whether the transaction might create a key, because one of the names it can take is free. */
     boolean mayTake(KeyTransaction transaction) {
         return transaction.taken().stream().anyMatch(name -> !exists(name));
     }
@@ -60,45 +60,49 @@ final class KeyCommands {
     /**
      * Atomically applies all changes whose guards are satisfied.
      *
-     * @param passed the free locks whose waiting sets the transaction may bypass
+     * @param bypassedLocks the free locks whose waiting sets the transaction may bypass
      */
     Outcome transact(
-            LogPosition at, Session session, KeyTransaction transaction, List<LockName> passed) {
+            LogPosition at,
+            Session session,
+            KeyTransaction transaction,
+            List<LockName> bypassedLocks) {
         List<LockName> names = transaction.keys();
-        long trueTests = trueTests(transaction, passed);
+        long trueTests = trueTests(transaction, bypassedLocks);
         List<Change> changes = new ArrayList<>(names.size());
-        List<LockName> taken = new ArrayList<>(names.size());
+        List<LockName> keysToCreate = new ArrayList<>(names.size());
         for (KeyTransaction.Step step : transaction.steps()) {
             Change change = step.change();
             LockName name = names.get(change.key());
             // Checked regardless of the guard, so that a bad expiry fails on the first attempt.
             Outcome refusal = refusalForExpiry(change.action(), change.millis());
             if (refusal == null && step.guard().admits(trueTests)) {
-                refusal = refusalFor(session, name, change, changes, passed);
+                refusal = refusalFor(session, name, change, changes, bypassedLocks);
                 changes.add(change);
                 if (change.action() == Action.TAKE) {
-                    taken.add(name);
+                    keysToCreate.add(name);
                 }
             }
             if (refusal != null) {
                 return refusal;
             }
         }
-        Outcome overQuota = taken.isEmpty() ? null : quotas.refusalForLocks(session, taken);
+        Outcome overQuota =
+                keysToCreate.isEmpty() ? null : quotas.refusalForLocks(session, keysToCreate);
         if (overQuota != null) {
             return overQuota;
         }
-        List<@Nullable Grant> before = new ArrayList<>(names.size());
-        names.forEach(name -> before.add(keyOf(name)));
+        List<@Nullable Grant> oldKeys = new ArrayList<>(names.size());
+        names.forEach(name -> oldKeys.add(keyOf(name)));
         changes.forEach(change -> applyChange(at, session, names.get(change.key()), change));
         if (rules.tracksLongestExpiry()) {
-            changes.forEach(change -> noteExpiry(keyOf(names.get(change.key()))));
+            changes.forEach(change -> trackLongestTtl(keyOf(names.get(change.key()))));
         }
         if (changes.isEmpty()) {
             transaction.taken().forEach(name -> claims.reports().failed(Claim.key(name)));
         }
         return new Outcome.Transacted(
-                new KeyResult(trueTests, !taken.isEmpty(), describe(transaction, before)));
+                new KeyResult(trueTests, !keysToCreate.isEmpty(), describe(transaction, oldKeys)));
     }
 
     /**
@@ -123,19 +127,26 @@ final class KeyCommands {
         return new KeyResult(trueTests, false, describe(transaction, keys));
     }
 
-    private long trueTests(KeyTransaction transaction, List<LockName> passed) {
+    /**
+     * Evaluates the tests, and returns a mask in which bit {@code i} is set if test {@code i} is
+     * true.
+     */
+    private long trueTests(KeyTransaction transaction, List<LockName> bypassedLocks) {
         long trueTests = 0;
         for (int index = 0; index < transaction.tests().size(); index++) {
             KeyTransaction.Test test = transaction.tests().get(index);
-            trueTests |= isTrue(test, transaction.keys().get(test.key()), passed) ? 1L << index : 0;
+            trueTests |=
+                    isTrue(test, transaction.keys().get(test.key()), bypassedLocks)
+                            ? 1L << index
+                            : 0;
         }
         return trueTests;
     }
 
-    private boolean isTrue(KeyTransaction.Test test, LockName name, List<LockName> passed) {
+    private boolean isTrue(KeyTransaction.Test test, LockName name, List<LockName> bypassedLocks) {
         Grant key = keyOf(name);
         return switch (test.check()) {
-            case EXISTS -> exists(name) && !passed.contains(name);
+            case EXISTS -> exists(name) && !bypassedLocks.contains(name);
             case IS_KEY -> key != null;
             case VALUE_IS -> key != null && test.value().equals(valueOf(key));
             case VALUE_STARTS_WITH -> key != null && valueOf(key).startsWith(test.value());
@@ -196,9 +207,9 @@ final class KeyCommands {
             Session session,
             LockName name,
             Change change,
-            List<Change> earlier,
-            List<LockName> passed) {
-        for (Change other : earlier) {
+            List<Change> earlierChanges,
+            List<LockName> bypassedLocks) {
+        for (Change other : earlierChanges) {
             if (other.key() == change.key()) {
                 return new Outcome.Refused(ErrorCode.MALFORMED);
             }
@@ -207,7 +218,7 @@ final class KeyCommands {
         Outcome notHolder = new Outcome.Refused(ErrorCode.NOT_HOLDER);
         return switch (change.action()) {
             case TAKE ->
-                    exists(name) && !passed.contains(name)
+                    exists(name) && !bypassedLocks.contains(name)
                             ? new Outcome.Refused(ErrorCode.NOT_AVAILABLE)
                             : null;
             case REPLACE, DELETE, EXPIRE -> key == null ? notHolder : null;
@@ -219,6 +230,7 @@ final class KeyCommands {
         };
     }
 
+    /** Whether the session may convert the hold into a Redis key. */
     private static boolean mayAdopt(Session session, @Nullable Grant hold) {
         return hold != null
                 && hold.claim().session().equals(session.id())
@@ -233,7 +245,7 @@ final class KeyCommands {
         String client = session.usage().name();
         switch (change.action()) {
             case TAKE -> locks.add(newKey(at, name, client, change.value(), endMillis));
-            case REPLACE -> update(name, key -> replaced(at, key, change.value(), endMillis));
+            case REPLACE -> update(name, key -> replaceValue(at, key, change.value(), endMillis));
             case DELETE -> claims.endKey(at, Objects.requireNonNull(holdOf(name)));
             case EXPIRE -> update(name, key -> key.until(endMillis));
             case PROLONG -> update(name, key -> key.until(key.deadlineMillis() + change.millis()));
@@ -253,13 +265,13 @@ final class KeyCommands {
         }
     }
 
-    private void noteExpiry(@Nullable Grant key) {
+    private void trackLongestTtl(@Nullable Grant key) {
         if (key != null && ttlMillis(key) > limits.longestMillis()) {
             limits = limits.withLongest(ttlMillis(key));
         }
     }
 
-    private Grant replaced(LogPosition at, Grant key, Bytes value, long endMillis) {
+    private Grant replaceValue(LogPosition at, Grant key, Bytes value, long endMillis) {
         if (value.equals(valueOf(key))) {
             return key.until(endMillis);
         }
@@ -281,17 +293,20 @@ final class KeyCommands {
         return key;
     }
 
-    private List<KeyResult.Key> describe(KeyTransaction transaction, List<@Nullable Grant> before) {
-        List<KeyResult.Key> keys = new ArrayList<>(before.size());
-        for (Grant old : before) {
-            Grant now = keyOf(transaction.keys().get(keys.size()));
+    private List<KeyResult.Key> describe(
+            KeyTransaction transaction, List<@Nullable Grant> oldKeys) {
+        List<KeyResult.Key> keys = new ArrayList<>(oldKeys.size());
+        for (Grant oldKey : oldKeys) {
+            Grant currentKey = keyOf(transaction.keys().get(keys.size()));
             keys.add(
                     new KeyResult.Key(
-                            old != null && transaction.readsValues() ? valueOf(old) : NO_VALUE,
-                            old == null ? 0 : ttlMillis(old),
-                            now == null || claims.isFromEarlierEpoch(now.token())
+                            oldKey != null && transaction.readsValues()
+                                    ? valueOf(oldKey)
+                                    : NO_VALUE,
+                            oldKey == null ? 0 : ttlMillis(oldKey),
+                            currentKey == null || claims.isFromEarlierEpoch(currentKey.token())
                                     ? 0
-                                    : now.token()));
+                                    : currentKey.token()));
         }
         return keys;
     }

@@ -32,6 +32,7 @@ public record KeyLimits(
                 : new KeyLimits(graceMillis, allowsNoExpiry);
     }
 
+    /** Returns a copy with the given {@link #longestMillis}. */
     public KeyLimits withLongest(long millis) {
         return new KeyLimits(maxTtlMillis, allowsNoExpiry, graceMillis, millis);
     }

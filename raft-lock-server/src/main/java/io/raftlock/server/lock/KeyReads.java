@@ -13,7 +13,8 @@ import java.util.List;
 
 /**
  * Serves the Redis port's reads that need no log entry. Time arguments come from the running
- * cluster clock, which is ahead of the last applied stamp. Use only during a read of the state.
+ * cluster clock, which is ahead of the last applied stamp. Use only during a read of the state,
+ * when no entry is being applied.
  */
 public final class KeyReads {
     private final Sessions sessions;
@@ -28,6 +29,7 @@ public final class KeyReads {
         this.keys = keys;
     }
 
+    /** Whether the session is open and its user may acquire all these locks. */
     public boolean mayUse(SessionId id, List<LockName> names) {
         Session session = sessions.find(id);
         return session != null && access.mayAcquire(session, names);
@@ -48,7 +50,7 @@ public final class KeyReads {
     public @Nullable KeyResult resultIfIdle(Request.Transact request, long nowMillis) {
         KeyTransaction transaction = request.transaction();
         for (LockName name : transaction.keys()) {
-            if (!isSettled(name, nowMillis)) {
+            if (!isSideEffectFree(name, nowMillis)) {
                 return null;
             }
         }
@@ -56,10 +58,10 @@ public final class KeyReads {
     }
 
     /**
-     * Whether a request for this name has no side effects. It would end an expired hold, recall a
-     * cached one, and might bypass a waiting set.
+     * Whether a request for this name has no side effects. The possible side effects are ending an
+     * expired hold, recalling a cached one, and bypassing a waiting set.
      */
-    private boolean isSettled(LockName name, long nowMillis) {
+    private boolean isSideEffectFree(LockName name, long nowMillis) {
         Lock lock = locks.find(name);
         if (lock == null) {
             return !keys.exists(name);

@@ -10,15 +10,15 @@ import java.util.function.Predicate;
 
 /**
  * The latches that have been counted down, oldest first. They belong to no session, and open ones
- * are kept so that late arrivals do not wait.
+ * (those that have reached zero) are kept so that late arrivals do not wait.
  */
 final class Latches {
     private record Sequenced(LatchRecord latch, long sequence) {}
 
     private final LinkedHashMap<LockName, Sequenced> byName = new LinkedHashMap<>();
-    private final EvictionOrder evictable = new EvictionOrder();
+    private final EvictionOrder evictionOrder = new EvictionOrder();
     private final int capacity;
-    private final TableShares closed;
+    private final TableShares closedShares;
     private final StoredIndex index;
     private final Predicate<LockName> isPinned;
     private long lastSequence;
@@ -32,7 +32,7 @@ final class Latches {
         this.capacity = capacity;
         this.index = index;
         this.isPinned = isPinned;
-        closed = new TableShares(capacity);
+        closedShares = new TableShares(capacity);
     }
 
     boolean has(LockName name) {
@@ -40,8 +40,8 @@ final class Latches {
     }
 
     @Nullable LatchRecord find(LockName name) {
-        Sequenced kept = byName.get(name);
-        return kept == null ? null : kept.latch();
+        Sequenced entry = byName.get(name);
+        return entry == null ? null : entry.latch();
     }
 
     boolean isOpen(LockName name) {
@@ -49,9 +49,11 @@ final class Latches {
         return latch != null && latch.isOpen();
     }
 
-    /** Whether the client may have another latch that is closed, and so cannot be evicted. */
+    /**
+     * Whether the client may add a closed latch. These are limited because they cannot be evicted.
+     */
     boolean hasShareFor(String client) {
-        return closed.hasRoomFor(client);
+        return closedShares.hasRoomFor(client);
     }
 
     /**
@@ -61,26 +63,26 @@ final class Latches {
         if (byName.size() < capacity) {
             return true;
         }
-        LockName evicted = evictable.next();
-        if (evicted != null) {
-            remove(evicted);
+        LockName victim = evictionOrder.next();
+        if (victim != null) {
+            remove(victim);
         }
-        return evicted != null;
+        return victim != null;
     }
 
     /** Adds a latch as the newest, or replaces one in its place. */
     void put(LatchRecord latch) {
-        Sequenced before = byName.get(latch.name());
-        if (before == null) {
+        Sequenced oldEntry = byName.get(latch.name());
+        if (oldEntry == null) {
             lastSequence++;
         } else {
-            unindex(before);
+            unindex(oldEntry);
         }
         byName.put(
                 latch.name(),
-                new Sequenced(latch, before == null ? lastSequence : before.sequence()));
+                new Sequenced(latch, oldEntry == null ? lastSequence : oldEntry.sequence()));
         index.add(latch.toEntry());
-        closed.add(latch.client(), latch.isOpen() ? 0 : 1);
+        closedShares.add(latch.client(), latch.isOpen() ? 0 : 1);
         pinChanged(latch.name());
     }
 
@@ -91,18 +93,18 @@ final class Latches {
         }
     }
 
-    private void unindex(Sequenced kept) {
-        LatchRecord latch = kept.latch();
+    private void unindex(Sequenced entry) {
+        LatchRecord latch = entry.latch();
         index.remove(latch.toEntry());
-        closed.add(latch.client(), latch.isOpen() ? 0 : -1);
-        evictable.set(latch, kept.sequence(), false);
+        closedShares.add(latch.client(), latch.isOpen() ? 0 : -1);
+        evictionOrder.set(latch, entry.sequence(), false);
     }
 
     /** Must be called whenever a latch may have become pinned or unpinned. */
     void pinChanged(LockName name) {
-        Sequenced kept = byName.get(name);
-        if (kept != null && kept.latch().isOpen()) {
-            evictable.set(kept.latch(), kept.sequence(), !isPinned.test(name));
+        Sequenced entry = byName.get(name);
+        if (entry != null && entry.latch().isOpen()) {
+            evictionOrder.set(entry.latch(), entry.sequence(), !isPinned.test(name));
         }
     }
 

@@ -43,17 +43,17 @@ final class LegacyDeadlocks {
     List<Link> closedBy(Claim claim) {
         steps = 0;
         requester = claim;
-        LinkedHashMap<Owner, Claim> stuck = new LinkedHashMap<>();
-        stuck.put(claim.owner(), claim);
+        LinkedHashMap<Owner, Claim> stuckWaits = new LinkedHashMap<>();
+        stuckWaits.put(claim.owner(), claim);
         ArrayDeque<Claim> frontier = new ArrayDeque<>(List.of(claim));
         boolean isCycle = false;
         while (!frontier.isEmpty()) {
             for (Link link : blockers(frontier.remove())) {
                 Owner owner = link.by().owner();
                 isCycle |= owner.equals(claim.owner());
-                Claim wait = stuck.containsKey(owner) ? null : blocked.waitOf(owner);
+                Claim wait = stuckWaits.containsKey(owner) ? null : blocked.waitOf(owner);
                 if (wait != null) {
-                    stuck.put(owner, wait);
+                    stuckWaits.put(owner, wait);
                     frontier.add(wait);
                 }
             }
@@ -61,12 +61,12 @@ final class LegacyDeadlocks {
         if (!isCycle) {
             return List.of();
         }
-        boolean isSmaller = true;
-        while (isSmaller) {
-            isSmaller = stuck.values().removeIf(wait -> canEnd(wait, stuck));
+        boolean hasShrunk = true;
+        while (hasShrunk) {
+            hasShrunk = stuckWaits.values().removeIf(wait -> canEnd(wait, stuckWaits));
         }
-        return steps < MAX_STEPS && stuck.containsKey(claim.owner())
-                ? cycle(claim, stuck)
+        return steps < MAX_STEPS && stuckWaits.containsKey(claim.owner())
+                ? cycle(claim, stuckWaits)
                 : List.of();
     }
 
@@ -91,21 +91,21 @@ final class LegacyDeadlocks {
     }
 
     /** Whether the claim gets its locks once the owners that are not stuck have finished. */
-    private boolean canEnd(Claim claim, Map<Owner, Claim> stuck) {
+    private boolean canEnd(Claim claim, Map<Owner, Claim> stuckWaits) {
         for (LockName name : claim.names()) {
             Lock lock = locks.find(name);
             if (lock == null) {
                 continue;
             }
-            int taken = 0;
+            int stuckPermits = 0;
             for (Grant hold : holds(lock)) {
                 Owner owner = hold.claim().owner();
-                if (!owner.equals(claim.owner()) && stuck.containsKey(owner)) {
-                    taken += hold.claim().lock().mode().permits();
+                if (!owner.equals(claim.owner()) && stuckWaits.containsKey(owner)) {
+                    stuckPermits += hold.claim().lock().mode().permits();
                 }
             }
-            if (taken + claim.lock().mode().permits() > lock.limit()
-                    || ahead(claim, lock).stream().anyMatch(stuck::containsValue)) {
+            if (stuckPermits + claim.lock().mode().permits() > lock.limit()
+                    || ahead(claim, lock).stream().anyMatch(stuckWaits::containsValue)) {
                 return false;
             }
         }
@@ -119,26 +119,31 @@ final class LegacyDeadlocks {
                 ? List.of()
                 : lock.grants().stream()
                         .filter(hold -> !hold.hasDeadline())
-                        .flatMap(this::asUsed)
+                        .flatMap(this::attributeToUser)
                         .toList();
     }
 
     /**
      * Attributes the hold to the owner that is using it. Returns nothing if a recall can end it.
      */
-    private Stream<Grant> asUsed(Grant hold) {
+    private Stream<Grant> attributeToUser(Grant hold) {
         if (!hold.isCached()) {
             return Stream.of(hold);
         }
-        Claim cached = hold.claim();
+        Claim cachedClaim = hold.claim();
         Claim user =
-                requester != null && requester.uses(cached) ? requester : blocked.userOf(cached);
+                requester != null && requester.uses(cachedClaim)
+                        ? requester
+                        : blocked.userOf(cachedClaim);
         if (user == null) {
             return Stream.empty();
         }
-        LockRequest used = new LockRequest(cached.name(), user.lock().owner(), 0, "");
+        LockRequest userRequest = new LockRequest(cachedClaim.name(), user.lock().owner(), 0, "");
         return Stream.of(
-                new Grant(new Claim(cached.session(), cached.number(), used), hold.token(), 0));
+                new Grant(
+                        new Claim(cachedClaim.session(), cachedClaim.number(), userRequest),
+                        hold.token(),
+                        0));
     }
 
     /**
@@ -167,16 +172,16 @@ final class LegacyDeadlocks {
     }
 
     /** Returns the shortest path through stuck owners back to the claim's owner. */
-    private List<Link> cycle(Claim claim, Map<Owner, Claim> stuck) {
-        record Path(@Nullable Path before, Link link) {
+    private List<Link> cycle(Claim claim, Map<Owner, Claim> stuckWaits) {
+        record Path(@Nullable Path previous, Link link) {
             List<Link> links() {
-                List<Link> links = before == null ? new ArrayList<>() : before.links();
+                List<Link> links = previous == null ? new ArrayList<>() : previous.links();
                 links.add(link);
                 return links;
             }
         }
 
-        Set<Owner> seen = new LinkedHashSet<>();
+        Set<Owner> visitedOwners = new LinkedHashSet<>();
         ArrayDeque<Path> frontier = new ArrayDeque<>();
         blockers(claim).forEach(link -> frontier.add(new Path(null, link)));
         while (!frontier.isEmpty()) {
@@ -185,8 +190,8 @@ final class LegacyDeadlocks {
             if (owner.equals(claim.owner())) {
                 return path.links();
             }
-            Claim wait = stuck.get(owner);
-            if (wait != null && seen.add(owner)) {
+            Claim wait = stuckWaits.get(owner);
+            if (wait != null && visitedOwners.add(owner)) {
                 blockers(wait).forEach(link -> frontier.add(new Path(path, link)));
             }
         }

@@ -21,60 +21,63 @@ final class LegacySetPasses {
     private final Sessions sessions;
     private final Claims claims;
     private final SetQueues queues;
-    private final LongConsumer reviewBy;
+    private final LongConsumer reviewScheduler;
 
     /**
      * Creates the rules for one state machine.
      *
-     * @param reviewBy receives the cluster time at which a pause ends
+     * @param reviewScheduler receives the cluster time at which a pause ends
      */
     LegacySetPasses(
             Locks locks,
             Sessions sessions,
             Claims claims,
             SetQueues queues,
-            LongConsumer reviewBy) {
+            LongConsumer reviewScheduler) {
         this.locks = locks;
         this.sessions = sessions;
         this.claims = claims;
         this.queues = queues;
-        this.reviewBy = reviewBy;
+        this.reviewScheduler = reviewScheduler;
     }
 
+    /** Grants the waiters that {@code from} depends on and that may bypass a set. */
     void review(LogPosition at, Claim from, WorkBudget.Search search) {
-        List<Claim> passing = new ArrayList<>();
-        Predicate<Claim> doesPass = wait -> passes(at, wait, search) && passing.add(wait);
+        List<Claim> bypassingWaits = new ArrayList<>();
+        Predicate<Claim> collectIfBypassing =
+                wait -> passes(at, wait, search) && bypassingWaits.add(wait);
         while (search.step()
                 && queues.isWaiting(from)
                 && new WaitWalk(sessions, locks, search, Scope.SESSION)
-                        .finds(from, doesPass, hold -> false)) {
-            claims.grantOutOfTurn(at, passing.remove(0));
+                        .finds(from, collectIfBypassing, hold -> false)) {
+            claims.grantOutOfTurn(at, bypassingWaits.remove(0));
         }
     }
 
+    /** Decides whether the claim bypasses the sets ahead of it, and if so updates their state. */
     boolean passes(LogPosition at, Claim claim, WorkBudget.Search search) {
         if (sessions.get(claim.session()).holdCount() == 0) {
             return false;
         }
         Set<Claim> sets = queues.setsAhead(claim, search);
-        List<SetPass> counted = new ArrayList<>();
+        List<SetPass> newStates = new ArrayList<>();
         for (Claim set : sets) {
             SetPass pass = afterPass(set, claim, claims.tokenAt(at), claims.clockMillis());
             // An owner in an untimed wait cannot release, so delaying it would not help the set.
-            boolean isExact = pass == null;
-            if ((isExact && !claim.isUntimed())
+            boolean isPaused = pass == null;
+            if ((isPaused && !claim.isUntimed())
                     || !queues.waitsFor(
-                            set, claim, search, isExact ? Scope.OWNER : Scope.SESSION)) {
-                if (isExact) {
-                    reviewBy.accept(nextRoundMillis(set));
+                            set, claim, search, isPaused ? Scope.OWNER : Scope.SESSION)) {
+                if (isPaused) {
+                    reviewScheduler.accept(nextRoundMillis(set));
                 }
                 return false;
             }
             if (pass != null) {
-                counted.add(pass);
+                newStates.add(pass);
             }
         }
-        counted.forEach(locks.passes()::put);
+        newStates.forEach(locks.passes()::put);
         return !sets.isEmpty();
     }
 
@@ -88,23 +91,25 @@ final class LegacySetPasses {
      *
      * @param token the token that the bypassing claim would get
      */
-    private @Nullable SetPass afterPass(Claim set, Claim passing, long token, long clockMillis) {
-        SetPass before = locks.passes().of(set);
-        int wanted = SetPasses.bits(set, passing);
-        long roundToken = before == null ? token : before.roundToken();
-        int passed = before == null ? 0 : before.passedLocks();
-        long pauseMillis = before == null ? FIRST_PAUSE_MILLIS : before.pauseMillis();
-        if (before != null && (passed & wanted) != 0 && !isExempt(set, wanted, roundToken)) {
-            if (clockMillis < before.lastPassMillis() + pauseMillis) {
+    private @Nullable SetPass afterPass(Claim set, Claim claim, long token, long clockMillis) {
+        SetPass oldState = locks.passes().of(set);
+        int requestedLocks = SetPasses.bits(set, claim);
+        long roundToken = oldState == null ? token : oldState.roundToken();
+        int passedLocks = oldState == null ? 0 : oldState.passedLocks();
+        long pauseMillis = oldState == null ? FIRST_PAUSE_MILLIS : oldState.pauseMillis();
+        if (oldState != null
+                && (passedLocks & requestedLocks) != 0
+                && !isExempt(set, requestedLocks, roundToken)) {
+            if (clockMillis < oldState.lastPassMillis() + pauseMillis) {
                 return null;
             }
             roundToken = token;
-            passed = 0;
+            passedLocks = 0;
             pauseMillis = Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis);
         }
-        passed |= isExempt(set, wanted, roundToken) ? 0 : wanted;
+        passedLocks |= isExempt(set, requestedLocks, roundToken) ? 0 : requestedLocks;
         return new SetPass(
-                set.session(), set.number(), roundToken, passed, pauseMillis, clockMillis);
+                set.session(), set.number(), roundToken, passedLocks, pauseMillis, clockMillis);
     }
 
     /** Returns when the next round can begin for a set that may not be bypassed now. */
@@ -114,14 +119,15 @@ final class LegacySetPasses {
     }
 
     /**
-     * Whether a bypass is exempt from the round's limit. It is if an earlier waiter or a hold from
-     * before the round blocks the set anyway, or if the wanted locks sort after a held lock of the
-     * set. The latter cannot recur indefinitely, and suffices for callers that lock in name order.
+     * Whether a bypass is exempt from the round's limit. It is exempt if an earlier waiter or a
+     * hold from before the round blocks the set anyway, or if the requested locks sort after a held
+     * lock of the set. The latter cannot recur indefinitely, and suffices for callers that lock in
+     * name order.
      */
-    private boolean isExempt(Claim set, int wanted, long roundToken) {
+    private boolean isExempt(Claim set, int requestedLocks, long roundToken) {
         List<LockName> names = set.names();
         LockName firstHeld = null;
-        LockName firstWanted = null;
+        LockName firstRequested = null;
         for (int at = 0; at < names.size(); at++) {
             Lock lock = locks.get(names.get(at));
             Grant hold = lock.oldestGrant();
@@ -129,9 +135,14 @@ final class LegacySetPasses {
                 return true;
             }
             firstHeld = hold == null ? firstHeld : first(firstHeld, lock.name());
-            firstWanted = (wanted & (1 << at)) == 0 ? firstWanted : first(firstWanted, lock.name());
+            firstRequested =
+                    (requestedLocks & (1 << at)) == 0
+                            ? firstRequested
+                            : first(firstRequested, lock.name());
         }
-        return firstHeld != null && firstWanted != null && firstHeld.compareTo(firstWanted) < 0;
+        return firstHeld != null
+                && firstRequested != null
+                && firstHeld.compareTo(firstRequested) < 0;
     }
 
     private static LockName first(@Nullable LockName one, LockName other) {

@@ -14,10 +14,12 @@ import java.util.stream.Stream;
 
 /**
  * A lock with its holds and its queue. It exists only while it is held or awaited. A free lock has
- * waiters only if it is a closed latch, a set heads its queue, or their grants are deferred.
+ * waiters only if it is a closed latch, a lock set heads its queue, or the waiters' grants are
+ * {@link Deferred deferred} to a later entry.
  *
  * <p>Instances are shared with snapshots, so each change returns a new version. Only the queue and
- * the shared holds are modified in place, and only while no snapshot refers to them.
+ * the shared holds are modified in place, and only while no snapshot refers to them; {@link
+ * FairQueue} explains the {@code generation} parameters.
  */
 final class Lock {
     private final long sequence;
@@ -175,19 +177,21 @@ final class Lock {
         if (holds == null) {
             return isHeldBy(owner) ? grant : null;
         }
-        Grant shared = holds.of(owner, false);
-        return shared != null && shared.token() == token ? shared : holds.of(owner, true);
+        Grant sharedHold = holds.of(owner, false);
+        return sharedHold != null && sharedHold.token() == token
+                ? sharedHold
+                : holds.of(owner, true);
     }
 
     /** Returns the owner's holds: at most a read hold and a write hold. */
     List<Grant> grantsOf(Owner owner) {
-        Stream<Grant> own =
+        Stream<Grant> ownerHolds =
                 holds == null
                         ? Stream.ofNullable(isHeldBy(owner) ? grant : null)
                         : Stream.concat(
                                 Stream.ofNullable(holds.of(owner, false)),
                                 Stream.ofNullable(holds.of(owner, true)));
-        return own.toList();
+        return ownerHolds.toList();
     }
 
     boolean isHeldBy(Claim claim) {
@@ -222,7 +226,7 @@ final class Lock {
             return ErrorCode.ALREADY_HELD;
         }
         if (holds == null || mode.kind() != LockMode.Kind.READ_WRITE) {
-            // Another owner of its client may be using a cached lock.
+            // Another owner in the same client may be using a cached lock.
             boolean isCached = grant != null && grant.claim().lock().terms().isCached();
             return isHeldBy(owner) && !isCached ? ErrorCode.ALREADY_HELD : null;
         }
@@ -254,6 +258,7 @@ final class Lock {
         return fits(claim) && (waiterCount() == 0 || isHeldBy(claim.owner()));
     }
 
+    /** Whether enough permits are free for the claim, regardless of the queue. */
     private boolean fits(Claim claim) {
         if (holds == null) {
             return grant == null;
@@ -334,8 +339,8 @@ final class Lock {
         if (holds != null && isUpgrade(claim)) {
             return with(grant, holds.withUpgrade(claim), waiters);
         }
-        FairQueue before = waiters == null ? new FairQueue(generation) : waiters;
-        return with(grant, holds, before.add(claim, generation));
+        FairQueue oldQueue = waiters == null ? new FairQueue(generation) : waiters;
+        return with(grant, holds, oldQueue.add(claim, generation));
     }
 
     /** Returns the lock without this waiter. */
@@ -350,10 +355,10 @@ final class Lock {
     }
 
     /** Returns the lock with a hold added or replaced. */
-    Lock hold(Grant next, long generation) {
+    Lock hold(Grant newHold, long generation) {
         return holds == null
-                ? with(next, null, waiters)
-                : with(null, holds.with(next, generation), waiters);
+                ? with(newHold, null, waiters)
+                : with(null, holds.with(newHold, generation), waiters);
     }
 
     /**
@@ -365,11 +370,11 @@ final class Lock {
         if (holds == null) {
             return with(null, null, waiters);
         }
-        Lock left = with(null, holds.without(claim, generation), waiters);
+        Lock releasedLock = with(null, holds.without(claim, generation), waiters);
         Claim upgrade = holds.upgrade();
-        return upgrade == null || left.isHeldBy(upgrade.owner())
-                ? left
-                : left.dequeue(upgrade, generation).enqueue(upgrade, generation);
+        return upgrade == null || releasedLock.isHeldBy(upgrade.owner())
+                ? releasedLock
+                : releasedLock.dequeue(upgrade, generation).enqueue(upgrade, generation);
     }
 
     /** Returns the semaphore with the given number of permits. */
@@ -378,9 +383,13 @@ final class Lock {
     }
 
     private Lock with(
-            @Nullable Grant next, @Nullable SharedHolds nextHolds, @Nullable FairQueue queue) {
+            @Nullable Grant newGrant, @Nullable SharedHolds newHolds, @Nullable FairQueue queue) {
         return new Lock(
-                sequence, name, next, nextHolds, queue == null || queue.isEmpty() ? null : queue);
+                sequence,
+                name,
+                newGrant,
+                newHolds,
+                queue == null || queue.isEmpty() ? null : queue);
     }
 
     LockRecord toRecord() {

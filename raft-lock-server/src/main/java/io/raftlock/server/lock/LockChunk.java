@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Up to 64 consecutive locks. Immutable, since snapshots share it. */
+/** Up to 64 locks that are consecutive in creation order. Immutable, since snapshots share it. */
 final class LockChunk {
     static final int MAX_LOCKS = 64;
 
@@ -26,14 +26,14 @@ final class LockChunk {
         return locks[index];
     }
 
-    /** Copies as many of the locks after this sequence as fit, and returns how many. */
-    int copyAfter(long sequence, Lock[] into, int offset) {
+    /** Copies as many of the locks after this sequence number as fit, and returns how many. */
+    int copyAfter(long sequence, Lock[] destination, int offset) {
         int from = 0;
         while (from < locks.length && locks[from].sequence() <= sequence) {
             from++;
         }
-        int count = Math.min(locks.length - from, into.length - offset);
-        System.arraycopy(locks, from, into, offset, count);
+        int count = Math.min(locks.length - from, destination.length - offset);
+        System.arraycopy(locks, from, destination, offset, count);
         return count;
     }
 
@@ -56,22 +56,22 @@ final class LockChunk {
 
     /** Returns the locks of this chunk and the next one in a single chunk. */
     LockChunk mergedWith(LockChunk next) {
-        Lock[] both = Arrays.copyOf(locks, locks.length + next.locks.length);
-        System.arraycopy(next.locks, 0, both, locks.length, next.locks.length);
-        return new LockChunk(both);
+        Lock[] mergedLocks = Arrays.copyOf(locks, locks.length + next.locks.length);
+        System.arraycopy(next.locks, 0, mergedLocks, locks.length, next.locks.length);
+        return new LockChunk(mergedLocks);
     }
 
     LockChunk replace(Lock lock, Lock replacement) {
-        Lock[] changed = locks.clone();
-        changed[indexOf(lock)] = replacement;
-        return new LockChunk(changed);
+        Lock[] copy = locks.clone();
+        copy[indexOf(lock)] = replacement;
+        return new LockChunk(copy);
     }
 
     LockChunk without(Lock lock) {
         int index = indexOf(lock);
-        Lock[] fewer = Arrays.copyOf(locks, locks.length - 1);
-        System.arraycopy(locks, index + 1, fewer, index, fewer.length - index);
-        return new LockChunk(fewer);
+        Lock[] remainingLocks = Arrays.copyOf(locks, locks.length - 1);
+        System.arraycopy(locks, index + 1, remainingLocks, index, remainingLocks.length - index);
+        return new LockChunk(remainingLocks);
     }
 
     private int indexOf(Lock lock) {

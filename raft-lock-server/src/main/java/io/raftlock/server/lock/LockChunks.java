@@ -16,7 +16,7 @@ final class LockChunks {
      * The locks after those in chunks, too few for a chunk of their own. Not shared with snapshots,
      * so they change cheaply: most locks are not held for long.
      */
-    private final List<Lock> newest = new ArrayList<>(LockChunk.MAX_LOCKS);
+    private final List<Lock> tail = new ArrayList<>(LockChunk.MAX_LOCKS);
 
     private long lastSequence;
 
@@ -24,7 +24,7 @@ final class LockChunks {
         return chunks.size();
     }
 
-    /** Returns the sequence for the next lock that is added. */
+    /** Returns the sequence number for the next lock that is added. */
     long nextSequence() {
         lastSequence++;
         return lastSequence;
@@ -32,16 +32,16 @@ final class LockChunks {
 
     /** Adds a lock after all others. */
     void add(Lock lock) {
-        newest.add(lock);
-        if (newest.size() == LockChunk.MAX_LOCKS) {
-            chunks.add(new LockChunk(newest));
-            newest.clear();
+        tail.add(lock);
+        if (tail.size() == LockChunk.MAX_LOCKS) {
+            chunks.add(new LockChunk(tail));
+            tail.clear();
         }
     }
 
     void replace(Lock lock, Lock replacement) {
-        if (isNew(lock)) {
-            newest.set(LockChunk.indexOf(lock, newest), replacement);
+        if (isInTail(lock)) {
+            tail.set(LockChunk.indexOf(lock, tail), replacement);
         } else {
             int index = indexOfChunkWith(lock.sequence());
             chunks.set(index, chunks.get(index).replace(lock, replacement));
@@ -49,21 +49,21 @@ final class LockChunks {
     }
 
     void remove(Lock lock) {
-        if (isNew(lock)) {
-            newest.remove(LockChunk.indexOf(lock, newest));
+        if (isInTail(lock)) {
+            tail.remove(LockChunk.indexOf(lock, tail));
         } else {
             removeFromChunk(lock, indexOfChunkWith(lock.sequence()));
         }
     }
 
     private void removeFromChunk(Lock lock, int index) {
-        LockChunk left = chunks.get(index).without(lock);
-        if (left.isEmpty()) {
+        LockChunk remainder = chunks.get(index).without(lock);
+        if (remainder.isEmpty()) {
             chunks.remove(index);
             return;
         }
-        chunks.set(index, left);
-        if (left.isSparse()) {
+        chunks.set(index, remainder);
+        if (remainder.isSparse()) {
             mergeWithNext(index);
             mergeWithNext(index - 1);
         }
@@ -78,8 +78,8 @@ final class LockChunks {
         }
     }
 
-    private boolean isNew(Lock lock) {
-        return !newest.isEmpty() && newest.get(0).sequence() <= lock.sequence();
+    private boolean isInTail(Lock lock) {
+        return !tail.isEmpty() && tail.get(0).sequence() <= lock.sequence();
     }
 
     private int indexOfChunkWith(long sequence) {
@@ -101,12 +101,12 @@ final class LockChunks {
      * Copies the locks after this sequence number, which need not be in use, and returns how many
      * were copied.
      */
-    int copyAfter(long sequence, Lock[] next) {
+    int copyAfter(long sequence, Lock[] destination) {
         int count = 0;
         int first = chunks.isEmpty() ? 0 : indexOfChunkWith(sequence);
-        for (int at = first; at <= chunks.size() && count < next.length; at++) {
-            LockChunk chunk = at < chunks.size() ? chunks.get(at) : new LockChunk(newest);
-            count += chunk.copyAfter(sequence, next, count);
+        for (int at = first; at <= chunks.size() && count < destination.length; at++) {
+            LockChunk chunk = at < chunks.size() ? chunks.get(at) : new LockChunk(tail);
+            count += chunk.copyAfter(sequence, destination, count);
         }
         return count;
     }
@@ -115,8 +115,8 @@ final class LockChunks {
     LocksView snapshot() {
         List<LockChunk> all = new ArrayList<>(chunks.size() + 1);
         all.addAll(chunks);
-        if (!newest.isEmpty()) {
-            all.add(new LockChunk(newest));
+        if (!tail.isEmpty()) {
+            all.add(new LockChunk(tail));
         }
         return new LocksView(List.copyOf(all));
     }

@@ -93,15 +93,15 @@ final class LockCommands {
             case TRANSACT -> {
                 KeyTransaction transaction = ((Request.Transact) request).transaction();
                 endExpired(at, transaction.keys());
-                List<LockName> taken = transaction.taken();
-                recalls.recall(taken, notices);
-                List<LockName> passed = new ArrayList<>(0);
-                for (LockName name : taken) {
+                List<LockName> keysToCreate = transaction.taken();
+                recalls.recall(keysToCreate, notices);
+                List<LockName> bypassedLocks = new ArrayList<>(0);
+                for (LockName name : keysToCreate) {
                     if (passing.passes(at, (Request.Transact) request, name)) {
-                        passed.add(name);
+                        bypassedLocks.add(name);
                     }
                 }
-                yield keys.transact(at, session, transaction, passed);
+                yield keys.transact(at, session, transaction, bypassedLocks);
             }
         };
     }
@@ -123,8 +123,9 @@ final class LockCommands {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         boolean isUncontended = availability.isUncontended(acquire.lock());
-        LockRequest wanted = isUncontended ? acquire.lock() : locks.sharingName(acquire.lock());
-        Claim claim = new Claim(session.id(), acquire.number(), wanted, extras);
+        LockRequest lockRequest =
+                isUncontended ? acquire.lock() : locks.sharingName(acquire.lock());
+        Claim claim = new Claim(session.id(), acquire.number(), lockRequest, extras);
         endExpired(at, claim.names());
         Outcome overQuota = quotas.refusalForLocks(session, claim);
         if (overQuota != null) {
@@ -138,15 +139,15 @@ final class LockCommands {
         if (refusal == null && acquire.lock().mode().kind() == LockMode.Kind.LATCH) {
             refusal = stored.refusalForLatch(claim.name(), acquire.lock().mode().limit());
         }
-        if (refusal == null && wasWaiting(at, claim)) {
+        if (refusal == null && wasOwnerJustGranted(at, claim)) {
             refusal = ErrorCode.ALREADY_HELD;
         }
         if (refusal != null) {
             return new Outcome.Refused(refusal);
         }
-        Outcome oversized = waits.refusalForSize(claim);
-        if (oversized != null) {
-            return oversized;
+        Outcome sizeRefusal = waits.refusalForSize(claim);
+        if (sizeRefusal != null) {
+            return sizeRefusal;
         }
         if (availability.admits(claim)
                 || (rules.letsHoldersPassSets() && passing.passes(at, claim))) {
@@ -156,10 +157,11 @@ final class LockCommands {
     }
 
     /**
-     * Whether this command has granted a wait of the same owner, by ending an expired hold. Its
-     * read hold and its write hold must not share a token, or a release could not tell them apart.
+     * Whether this command has granted a wait of the same owner, by ending an expired hold. An
+     * owner's read hold and write hold must not share a token, or a release could not tell them
+     * apart.
      */
-    private boolean wasWaiting(LogPosition at, Claim claim) {
+    private boolean wasOwnerJustGranted(LogPosition at, Claim claim) {
         return claim.lock().mode().kind() == LockMode.Kind.READ_WRITE
                 && locks.findHold(claim.name(), claim.owner(), claims.tokenAt(at)) != null;
     }
@@ -171,8 +173,8 @@ final class LockCommands {
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
     }
 
-    private Outcome waitFor(Session session, Claim claim, boolean queue) {
-        if (!queue) {
+    private Outcome waitFor(Session session, Claim claim, boolean mayQueue) {
+        if (!mayQueue) {
             claims.reports().failed(claim);
             return new Outcome.Refused(ErrorCode.NOT_AVAILABLE);
         }
@@ -214,7 +216,7 @@ final class LockCommands {
     }
 
     private Outcome release(LogPosition at, Session session, Request.Release release) {
-        Grant hold = find(release.name(), session, release.owner(), release.token());
+        Grant hold = findHold(release.name(), session, release.owner(), release.token());
         if (hold == null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
@@ -223,7 +225,7 @@ final class LockCommands {
     }
 
     private Outcome renewTokens(Session session, Request.RenewTokens renew) {
-        Grant hold = find(renew.name(), session, renew.owner(), renew.token());
+        Grant hold = findHold(renew.name(), session, renew.owner(), renew.token());
         if (hold == null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
@@ -235,7 +237,7 @@ final class LockCommands {
         if (extend.holdMillis() <= 0 || extend.holdMillis() > ProtocolLimits.MAX_HOLD_MILLIS) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        Grant hold = find(extend.name(), session, extend.owner(), extend.token());
+        Grant hold = findHold(extend.name(), session, extend.owner(), extend.token());
         if (hold == null || hold.isExpired(clockMillis)) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
@@ -243,12 +245,12 @@ final class LockCommands {
         // A cached hold can outlast the deadline of its forced release.
         long latestMillis =
                 forced == null ? Long.MAX_VALUE : Math.max(clockMillis, forced.deadlineMillis());
-        Grant extended = hold.until(Math.min(latestMillis, clockMillis + extend.holdMillis()));
-        locks.replace(hold, extended);
-        return new Outcome.Granted(extended.token(), extended.deadlineMillis());
+        Grant extendedHold = hold.until(Math.min(latestMillis, clockMillis + extend.holdMillis()));
+        locks.replace(hold, extendedHold);
+        return new Outcome.Granted(extendedHold.token(), extendedHold.deadlineMillis());
     }
 
-    private @Nullable Grant find(LockName name, Session session, long owner, long token) {
+    private @Nullable Grant findHold(LockName name, Session session, long owner, long token) {
         return locks.findHold(name, new Owner(session.id(), owner), token);
     }
 }

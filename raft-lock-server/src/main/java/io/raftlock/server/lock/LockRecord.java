@@ -10,8 +10,9 @@ import java.util.List;
  *
  * @param holds the holds, oldest first; a mutex has one, or none if a lock set waits for it
  * @param waiters the waiters in the order of the queue
- * @param inheritedLimit the permit count of a semaphore that has stayed in use since its resize was
- *     deleted, so that its claims may declare different counts; otherwise 0
+ * @param inheritedLimit the permit count of a semaphore that has stayed in use since its {@link
+ *     SemaphoreLimit} was deleted; otherwise 0. It must be stored because the claims may declare
+ *     different counts
  */
 public record LockRecord(
         LockName name, List<Grant> holds, List<Claim> waiters, int inheritedLimit) {

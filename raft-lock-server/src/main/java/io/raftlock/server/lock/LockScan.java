@@ -17,9 +17,10 @@ import java.util.function.Predicate;
 
 /**
  * Reads consecutive locks for one page of a listing. A read of the state keeps entries from being
- * applied, and most of the work is fetching locks from memory. A first short read therefore only
- * copies references, immutable locks are examined outside it, and a second read gets the rest. Not
- * thread-safe.
+ * applied, and most of the work is fetching locks from memory. The scan therefore has three steps.
+ * A short read copies references to the locks. Held mutexes without waiters, which are immutable,
+ * are then examined without blocking the state machine. A second read fetches their clients and
+ * summarizes the other locks. Not thread-safe.
  */
 public final class LockScan {
     /** Roughly the number of locks that fit into a response. */
@@ -35,7 +36,7 @@ public final class LockScan {
     private final Map<SessionId, ClientMetadata> clients = new LinkedHashMap<>();
 
     /** The other locks as of the second read; empty for those that no longer existed. */
-    private final Map<Lock, Optional<LockSummary>> reread = new LinkedHashMap<>();
+    private final Map<Lock, Optional<LockSummary>> rereadSummaries = new LinkedHashMap<>();
 
     private LockScan(long after) {
         this.after = after;
@@ -59,7 +60,7 @@ public final class LockScan {
         for (int at = 0; at < count; at++) {
             Grant hold = locks[at].uncontendedGrant();
             if (hold == null) {
-                reread.put(locks[at], Optional.empty());
+                rereadSummaries.put(locks[at], Optional.empty());
             } else {
                 bySession
                         .computeIfAbsent(hold.claim().session(), any -> new ArrayList<>())
@@ -72,12 +73,12 @@ public final class LockScan {
         for (Map.Entry<SessionId, List<Lock>> holder : bySession.entrySet()) {
             ClientMetadata client = inventory.clientOf(holder.getKey());
             if (client == null) {
-                holder.getValue().forEach(lock -> reread.put(lock, Optional.empty()));
+                holder.getValue().forEach(lock -> rereadSummaries.put(lock, Optional.empty()));
             } else {
                 clients.put(holder.getKey(), client);
             }
         }
-        for (Map.Entry<Lock, Optional<LockSummary>> lock : reread.entrySet()) {
+        for (Map.Entry<Lock, Optional<LockSummary>> lock : rereadSummaries.entrySet()) {
             lock.setValue(inventory.current(lock.getKey()));
         }
     }
@@ -87,21 +88,20 @@ public final class LockScan {
      *
      * @return the next cursor, or empty at the end
      */
-    public OptionalLong offer(Predicate<LockName> isWanted, Predicate<LockSummary> page) {
-        long last = after;
+    public OptionalLong offer(Predicate<LockName> filter, Predicate<LockSummary> page) {
+        long cursor = after;
         for (int at = 0; at < count; at++) {
-            if (isWanted.test(locks[at].name())
-                    && !summary(locks[at]).map(page::test).orElse(true)) {
-                return OptionalLong.of(last);
+            if (filter.test(locks[at].name()) && !summary(locks[at]).map(page::test).orElse(true)) {
+                return OptionalLong.of(cursor);
             }
-            last = locks[at].sequence();
+            cursor = locks[at].sequence();
         }
-        return count < MAX_LOCKS ? OptionalLong.empty() : OptionalLong.of(last);
+        return count < MAX_LOCKS ? OptionalLong.empty() : OptionalLong.of(cursor);
     }
 
     private Optional<LockSummary> summary(Lock lock) {
-        if (reread.containsKey(lock)) {
-            return reread.get(lock);
+        if (rereadSummaries.containsKey(lock)) {
+            return rereadSummaries.get(lock);
         }
         Grant hold = Objects.requireNonNull(lock.uncontendedGrant());
         ClientMetadata client = Objects.requireNonNull(clients.get(hold.claim().session()));

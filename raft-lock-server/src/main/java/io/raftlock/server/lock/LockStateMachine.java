@@ -17,6 +17,9 @@ import java.util.Optional;
  *
  * <p>Entries are applied once each, in the order of their indexes. State machines that have applied
  * the same entries are equal, even if one of them started from a snapshot.
+ *
+ * <p>Some methods return live views. These are valid only during a <i>read of the state</i>: while
+ * the caller keeps entries from being applied.
  */
 public final class LockStateMachine {
     private final Access access;
@@ -298,8 +301,8 @@ public final class LockStateMachine {
 
     /**
      * Returns the spare tokens for the push that grants a hold. A proxy, which waits on behalf of a
-     * client's local queue, gets them even if the hold is recalled, unless by force. The recall is
-     * then pushed with the grant.
+     * client's local queue, gets them even if the hold is recalled, unless the recall is a forced
+     * release. The recall is then pushed with the grant.
      */
     public SpareTokens spareTokensToPush(Grant hold) {
         Claim claim = hold.claim();
@@ -313,9 +316,9 @@ public final class LockStateMachine {
     /**
      * Returns the cached holds that would block a request for these locks if it were applied now.
      */
-    public List<Grant> cachedHolds(Request.Numbered request, List<LockName> wanted) {
-        return isNew(request) && access.mayAcquire(sessions.get(request.session()), wanted)
-                ? recalls.cachedHolds(wanted)
+    public List<Grant> cachedHolds(Request.Numbered request, List<LockName> names) {
+        return isNew(request) && access.mayAcquire(sessions.get(request.session()), names)
+                ? recalls.cachedHolds(names)
                 : List.of();
     }
 
@@ -334,7 +337,9 @@ public final class LockStateMachine {
         return footprint.bytes();
     }
 
-    /** Whether the command is new, and would make the state larger if it took effect now. */
+    /**
+     * Whether the command is not a retry, and would make the state larger if it took effect now.
+     */
     public boolean addsState(Command command) {
         if (command instanceof Command.OpenSession open) {
             return sessions.find(open.secret()) == null;
@@ -346,9 +351,9 @@ public final class LockStateMachine {
         if (request instanceof Request.Transact transact) {
             return lockCommands.keys().mayTake(transact.transaction());
         }
-        if (request instanceof Request.CountDownWithLifetime down) {
-            return (down.by() > 0 || !rules.storesOnlyWhatWasWritten())
-                    && !locks.latches().has(down.name());
+        if (request instanceof Request.CountDownWithLifetime countDown) {
+            return (countDown.by() > 0 || !rules.storesOnlyWhatWasWritten())
+                    && !locks.latches().has(countDown.name());
         }
         return request instanceof Request.ResizeWithLifetime resize
                 ? !locks.limits().has(resize.name())
@@ -364,6 +369,7 @@ public final class LockStateMachine {
         return sessions.size();
     }
 
+    /** Returns the number of held locks. A lock with several holds counts once. */
     public int holdCount() {
         return locks.heldCount();
     }
@@ -380,7 +386,7 @@ public final class LockStateMachine {
                 || isInGracePeriod();
     }
 
-    /** Whether a {@link Command.Stamp} at that time would have work to do. */
+    /** Whether a {@link Command.Stamp} at the given cluster time would have work to do. */
     public boolean hasDeferredWork(long clockMillis) {
         return !locks.deferred().isEmpty()
                 || locks.totals().stored().firstExpired(clockMillis) != null

@@ -12,8 +12,8 @@ final class LockTotals {
     private final QueueLengths queues = new QueueLengths();
     private final StoredIndex stored;
     private final Footprint footprint;
-    private int cached;
-    private int waiters;
+    private int cachedCount;
+    private int waiterCount;
 
     LockTotals(ClientUsage clients, Footprint footprint) {
         this.footprint = footprint;
@@ -21,11 +21,11 @@ final class LockTotals {
     }
 
     int waiterCount() {
-        return waiters;
+        return waiterCount;
     }
 
     int cachedCount() {
-        return cached;
+        return cachedCount;
     }
 
     QueueLengths queues() {
@@ -51,7 +51,7 @@ final class LockTotals {
 
     void holdBegan(Grant hold) {
         deadlines.add(hold);
-        cached += hold.isCached() ? 1 : 0;
+        cachedCount += hold.isCached() ? 1 : 0;
         footprint.add(Footprint.ofHold(hold));
         if (hold.isReservation()) {
             stored.add(hold.toEntry());
@@ -60,7 +60,7 @@ final class LockTotals {
 
     void holdEnded(Grant hold) {
         deadlines.remove(hold);
-        cached -= hold.isCached() ? 1 : 0;
+        cachedCount -= hold.isCached() ? 1 : 0;
         footprint.add(-Footprint.ofHold(hold));
         if (hold.isReservation()) {
             stored.remove(hold.toEntry());
@@ -70,19 +70,19 @@ final class LockTotals {
     /**
      * Counts a new waiter.
      *
-     * @param shared maps a name to the instance that its lock uses
+     * @param canonicalName maps a name to the instance that its lock uses
      */
-    void waitBegan(Claim claim, UnaryOperator<LockName> shared) {
-        waiters++;
+    void waitBegan(Claim claim, UnaryOperator<LockName> canonicalName) {
+        waiterCount++;
         footprint.add(Footprint.ofWait(claim));
         for (LockName name : claim.names()) {
-            footprint.add(queues.joined(shared.apply(name)) ? Footprint.QUEUE_BYTES : 0);
+            footprint.add(queues.joined(canonicalName.apply(name)) ? Footprint.QUEUE_BYTES : 0);
             prefixes.add(name, Quota.Resource.WAITERS, 1);
         }
     }
 
     void waitEnded(Claim claim) {
-        waiters--;
+        waiterCount--;
         footprint.add(-Footprint.ofWait(claim));
         for (LockName name : claim.names()) {
             footprint.add(queues.left(name) ? -Footprint.QUEUE_BYTES : 0);

@@ -26,7 +26,7 @@ final class Locks {
     private final LinkedHashMap<LockName, Lock> byName = new LinkedHashMap<>();
     private final LockChunks inOrder = new LockChunks();
     private final SetPasses passes = new SetPasses();
-    private final AwaitedDeadlines awaited = new AwaitedDeadlines();
+    private final AwaitedDeadlines awaitedDeadlines = new AwaitedDeadlines();
     private final LockTotals totals;
     private final SemaphoreLimits limits;
     private final Latches latches;
@@ -35,13 +35,13 @@ final class Locks {
     /** Mutexes with several waiters that stay free because a blocked set heads the queue. */
     private final TreeSet<LockName> keptFree = new TreeSet<>();
 
-    /** Waiters that the current command may have put into a cycle with a set. */
+    /** Waiters that the current command may have put into a wait cycle with a lock set. */
     private final List<Claim> newlyBlocked = new ArrayList<>();
 
     /** See {@link Deferred#admissions}. */
     private final LinkedHashSet<LockName> deferred = new LinkedHashSet<>();
 
-    private int free;
+    private int freeCount;
 
     /** Rises with each snapshot; see {@link FairQueue}. */
     private long generation;
@@ -65,26 +65,27 @@ final class Locks {
     }
 
     int heldCount() {
-        return byName.size() - free;
+        return byName.size() - freeCount;
     }
 
     LockTotals totals() {
         return totals;
     }
 
+    /** Starts tracking quota usage under the prefix. */
     void countUnder(String prefix) {
         totals.prefixes().watch(prefix, byName.values(), totals.stored());
     }
 
     /** See {@link LockChunks#copyAfter}. */
-    int copyAfter(long sequence, Lock[] next) {
-        return inOrder.copyAfter(sequence, next);
+    int copyAfter(long sequence, Lock[] destination) {
+        return inOrder.copyAfter(sequence, destination);
     }
 
     /** Returns commands that expire overdue holds, starting with locks that have waiters. */
     List<Command.ExpireHold> overdue(long clockMillis, int limit) {
         return Stream.concat(
-                        awaited.overdue(clockMillis).limit(limit),
+                        awaitedDeadlines.overdue(clockMillis).limit(limit),
                         totals.deadlines().overdue(clockMillis, limit).stream())
                 .distinct()
                 .limit(limit)
@@ -99,17 +100,19 @@ final class Locks {
         return keptFree;
     }
 
-    /** Returns the waiters that may have come into a cycle with a set since the last call. */
+    /**
+     * Returns the waiters that may have entered a wait cycle with a lock set since the last call.
+     */
     List<Claim> takeNewlyBlocked() {
         if (newlyBlocked.isEmpty()) {
             return List.of();
         }
-        List<Claim> taken = List.copyOf(newlyBlocked);
+        List<Claim> waiters = List.copyOf(newlyBlocked);
         newlyBlocked.clear();
-        return taken;
+        return waiters;
     }
 
-    /** Returns the locks whose waiters fit but have not been granted yet, in order. */
+    /** Returns the locks with grants that exceeded an entry's work budget, in order. */
     Set<LockName> deferred() {
         return deferred;
     }
@@ -195,7 +198,7 @@ final class Locks {
             } else if (grant.claim().lock().mode().kind() == LockMode.Kind.MUTEX) {
                 add(new Lock(inOrder.nextSequence(), name, grant));
             } else {
-                add(unheld(name, grant.claim()).hold(grant, generation));
+                add(newFreeLock(name, grant.claim()).hold(grant, generation));
             }
         }
     }
@@ -203,17 +206,17 @@ final class Locks {
     private void add(Lock lock) {
         inOrder.add(lock);
         byName.put(lock.name(), lock);
-        free += lock.isFree() ? 1 : 0;
+        freeCount += lock.isFree() ? 1 : 0;
         trackKeptFree(lock);
-        awaited.changed(lock);
+        awaitedDeadlines.changed(lock);
         count(lock, 1);
     }
 
     private void remove(Lock lock) {
         inOrder.remove(lock);
-        awaited.remove(lock.name());
+        awaitedDeadlines.remove(lock.name());
         byName.remove(lock.name());
-        free -= lock.isFree() ? 1 : 0;
+        freeCount -= lock.isFree() ? 1 : 0;
         count(lock, -1);
     }
 
@@ -233,7 +236,7 @@ final class Locks {
     }
 
     /** Returns a lock of the kind that the claim wants, without holds. */
-    private Lock unheld(LockName name, Claim claim) {
+    private Lock newFreeLock(LockName name, Claim claim) {
         LockMode mode = claim.lock().mode();
         long sequence = inOrder.nextSequence();
         return mode.kind() == LockMode.Kind.MUTEX
@@ -265,12 +268,12 @@ final class Locks {
         for (LockName name : claim.names()) {
             Lock lock = byName.get(name);
             if (lock == null) {
-                lock = unheld(name, claim);
+                lock = newFreeLock(name, claim);
                 add(lock);
             }
-            Lock longer = lock.enqueue(claim, generation);
-            replace(lock, longer);
-            position = Math.max(position, lock.isUpgrade(claim) ? 1 : longer.waiterCount());
+            Lock updatedLock = lock.enqueue(claim, generation);
+            replace(lock, updatedLock);
+            position = Math.max(position, lock.isUpgrade(claim) ? 1 : updatedLock.waiterCount());
         }
         totals.waitBegan(claim, this::sharedName);
         noteBlocked(claim);
@@ -312,7 +315,7 @@ final class Locks {
         totals.holdEnded(ended);
         for (LockName name : claim.names()) {
             Lock lock = get(name);
-            settle(lock, lock.release(claim, generation), admission);
+            admitAndStore(lock, lock.release(claim, generation), admission);
         }
     }
 
@@ -332,25 +335,29 @@ final class Locks {
     void admit(LockName name, Admission admission) {
         Lock lock = byName.get(name);
         if (lock != null) {
-            settle(lock, lock, admission);
+            admitAndStore(lock, lock, admission);
         }
     }
 
-    private void settle(Lock before, Lock after, Admission admission) {
+    /**
+     * Grants the waiters that fit into {@code after}, the new version of a lock, and stores the
+     * result in place of {@code before}. Removes the lock if it is no longer in use.
+     */
+    private void admitAndStore(Lock before, Lock after, Admission admission) {
         Lock now = after;
         for (Claim next = now.next(); next != null; next = now.next()) {
             if (next.lock().isSet() && !isNextElsewhere(next, now.name())) {
                 break;
             }
-            Grant granted = admission.grant(next);
-            if (granted == null) {
+            Grant newHold = admission.grant(next);
+            if (newHold == null) {
                 deferred.add(now.name());
                 break;
             }
             waitEnded(next);
-            totals.holdBegan(granted);
-            now = now.dequeue(next, generation).hold(granted, generation);
-            holdElsewhere(granted, now.name());
+            totals.holdBegan(newHold);
+            now = now.dequeue(next, generation).hold(newHold, generation);
+            holdOtherLocks(newHold, now.name());
         }
         if (now.isUnused()) {
             remove(before);
@@ -366,16 +373,16 @@ final class Locks {
     }
 
     /** Whether the claim can be granted all its other locks. */
-    private boolean isNextElsewhere(Claim claim, LockName settled) {
+    private boolean isNextElsewhere(Claim claim, LockName excludedLock) {
         return claim.names().stream()
-                .filter(name -> !name.equals(settled))
+                .filter(name -> !name.equals(excludedLock))
                 .allMatch(name -> claim.equals(get(name).next()));
     }
 
-    private void holdElsewhere(Grant grant, LockName settled) {
+    private void holdOtherLocks(Grant grant, LockName excludedLock) {
         if (grant.claim().lock().isSet()) {
             for (LockName name : grant.claim().names()) {
-                if (!name.equals(settled)) {
+                if (!name.equals(excludedLock)) {
                     Lock lock = get(name);
                     replace(lock, lock.dequeue(grant.claim(), generation).hold(grant, generation));
                 }
@@ -386,16 +393,17 @@ final class Locks {
     private void replace(Lock lock, Lock replacement) {
         inOrder.replace(lock, replacement);
         byName.put(replacement.name(), replacement);
-        free += (replacement.isFree() ? 1 : 0) - (lock.isFree() ? 1 : 0);
+        freeCount += (replacement.isFree() ? 1 : 0) - (lock.isFree() ? 1 : 0);
         trackKeptFree(replacement);
-        awaited.changed(replacement);
+        awaitedDeadlines.changed(replacement);
     }
 
     // -- snapshots
 
     void restore(LockRecord saved) {
-        Claim any = saved.holds().isEmpty() ? saved.waiters().get(0) : saved.holds().get(0).claim();
-        Lock lock = unheld(saved.name(), any);
+        Claim anyClaim =
+                saved.holds().isEmpty() ? saved.waiters().get(0) : saved.holds().get(0).claim();
+        Lock lock = newFreeLock(saved.name(), anyClaim);
         if (saved.inheritedLimit() != 0) {
             lock = lock.resize(saved.inheritedLimit(), true);
         } else if (lock.kind() == LockMode.Kind.LATCH

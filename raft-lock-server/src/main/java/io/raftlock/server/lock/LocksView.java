@@ -18,11 +18,7 @@ final class LocksView extends AbstractList<LockRecord> {
 
     private final int size;
 
-    /**
-     * Creates a view of the chunks, none of which may be empty.
-     *
-     * @param chunks none of which is empty
-     */
+    /** Creates a view of the chunks, none of which may be empty. */
     LocksView(List<LockChunk> chunks) {
         this.chunks = chunks;
         locksBefore = new int[chunks.size()];

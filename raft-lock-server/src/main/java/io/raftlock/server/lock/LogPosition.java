@@ -11,7 +11,7 @@ public record LogPosition(long value) {
     /** The maximum number of commands in an entry. */
     public static final int MAX_BATCH = 1 << SLOT_BITS;
 
-    /** Returns the position of a slot in the entry with that index. */
+    /** Returns the position of a slot in the entry with the given log index. */
     public static LogPosition of(long index, int slot) {
         Invariant.check(index >= 0 && index < 1L << (Long.SIZE - 1 - SLOT_BITS), "index in range");
         Invariant.check(slot >= 0 && slot < MAX_BATCH, "slot in range");

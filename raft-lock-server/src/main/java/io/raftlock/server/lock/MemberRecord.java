@@ -7,7 +7,7 @@ import io.raftlock.protocol.MemberAddresses;
  *
  * @param disk the random id of its data directory; empty while it is not known yet
  * @param incarnation distinguishes the disks that have used the same address: 0 for the members
- *     that bootstrapped the cluster, and a new number for each that was added
+ *     that bootstrapped the cluster, and a new number for each member added later
  * @param raftAddress where the other members reach it
  * @param clientAddress where clients reach it
  */
@@ -19,7 +19,7 @@ public record MemberRecord(
     }
 
     /** Returns a copy with the given disk id. */
-    public MemberRecord withDisk(String found) {
-        return new MemberRecord(id, found, incarnation, raftAddress, clientAddress);
+    public MemberRecord withDisk(String diskId) {
+        return new MemberRecord(id, diskId, incarnation, raftAddress, clientAddress);
     }
 }

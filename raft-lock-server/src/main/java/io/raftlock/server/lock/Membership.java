@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * The cluster's members, and any membership change in progress. Only the Raft engine's
- * configuration determines who votes; all of its members are also listed here.
+ * configuration determines who votes; every member of that configuration is also listed here.
  *
  * @param version the position of the command that set it; 0 while it is not set, as in clusters of
  *     older versions
@@ -28,11 +28,12 @@ public record Membership(
         return new Membership(0, 0, voters, List.of());
     }
 
+    /** Whether the membership has been recorded in the log. */
     public boolean isKnown() {
         return version != 0;
     }
 
-    /** Returns the voters and those that are being added. */
+    /** Returns the voters and the members that are being added. */
     public List<MemberRecord> all() {
         List<MemberRecord> all = new ArrayList<>(voters);
         for (MembershipStep step : steps) {
@@ -43,12 +44,12 @@ public record Membership(
         return all;
     }
 
-    /** Returns the voter with that id. */
+    /** Returns the voter with the given id. */
     public Optional<MemberRecord> voter(String id) {
         return voters.stream().filter(voter -> voter.id().equals(id)).findFirst();
     }
 
-    /** Returns the newest member with that id, which may be one that is being added. */
+    /** Returns the newest member with the given id, which may be one that is being added. */
     public Optional<MemberRecord> member(String id) {
         return all().stream()
                 .filter(member -> member.id().equals(id))
@@ -57,13 +58,13 @@ public record Membership(
 
     /** Returns the membership with these steps instead of its own. */
     public Membership withSteps(List<MembershipStep> replacements) {
-        int last = lastIncarnation;
+        int highestIncarnation = lastIncarnation;
         for (MembershipStep step : replacements) {
             if (step instanceof MembershipStep.Add add) {
-                last = Math.max(last, add.member().incarnation());
+                highestIncarnation = Math.max(highestIncarnation, add.member().incarnation());
             }
         }
-        return new Membership(version, last, voters, replacements);
+        return new Membership(version, highestIncarnation, voters, replacements);
     }
 
     /** Returns the additions at the head of the steps, which may be carried out in any order. */
@@ -74,7 +75,7 @@ public record Membership(
                 .toList();
     }
 
-    /** Returns the membership with that step moved to the front. */
+    /** Returns the membership with the given step moved to the front. */
     public Membership withFirst(MembershipStep step) {
         List<MembershipStep> reordered = new ArrayList<>(steps);
         reordered.remove(step);
@@ -84,16 +85,17 @@ public record Membership(
 
     /** Returns the membership after its first step. */
     public Membership afterNext() {
-        List<MemberRecord> changed = new ArrayList<>(voters);
+        List<MemberRecord> newVoters = new ArrayList<>(voters);
         MembershipStep step = steps.get(0);
         if (step instanceof MembershipStep.Add add) {
-            changed.add(add.member());
+            newVoters.add(add.member());
         } else if (step instanceof MembershipStep.Remove remove) {
-            changed.removeIf(voter -> voter.id().equals(remove.id()));
+            newVoters.removeIf(voter -> voter.id().equals(remove.id()));
         }
-        return new Membership(version, lastIncarnation, changed, steps.subList(1, steps.size()));
+        return new Membership(version, lastIncarnation, newVoters, steps.subList(1, steps.size()));
     }
 
+    /** Returns a copy whose version is the given log position. */
     Membership at(LogPosition position) {
         return new Membership(position.value(), lastIncarnation, voters, steps);
     }

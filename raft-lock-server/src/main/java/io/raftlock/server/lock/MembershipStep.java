@@ -5,12 +5,14 @@ public sealed interface MembershipStep {
 
     /** The member catches up without a vote, and then becomes a voter. */
     record Add(MemberRecord member) implements MembershipStep {
-        /** Whether the member's node has yet to make contact, and so is unknown to the engine. */
+        /**
+         * Whether the member's node has yet to make contact, and so is unknown to the Raft engine.
+         */
         public boolean isAwaited() {
             return member.disk().isEmpty();
         }
     }
 
-    /** The voter with that id loses its vote, and then leaves the cluster. */
+    /** The voter with the given id loses its vote, and then leaves the cluster. */
     record Remove(String id) implements MembershipStep {}
 }

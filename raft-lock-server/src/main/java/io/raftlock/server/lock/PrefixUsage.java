@@ -18,12 +18,12 @@ final class PrefixUsage {
     private int[] lengths = {};
 
     /** Starts counting under a prefix. Scans all locks once. */
-    void watch(String prefix, Collection<Lock> all, StoredIndex stored) {
+    void watch(String prefix, Collection<Lock> locks, StoredIndex stored) {
         if (byPrefix.containsKey(prefix)) {
             return;
         }
         Usage usage = new Usage(prefix);
-        for (Lock lock : all) {
+        for (Lock lock : locks) {
             if (lock.name().value().startsWith(prefix)) {
                 usage.add(Quota.Resource.LOCKS, 1);
                 usage.add(Quota.Resource.WAITERS, lock.waiterCount());
@@ -31,15 +31,15 @@ final class PrefixUsage {
         }
         stored.countUnder(usage);
         byPrefix.put(prefix, usage);
-        findLengths();
+        updateLengths();
     }
 
     void forget(String prefix) {
         byPrefix.remove(prefix);
-        findLengths();
+        updateLengths();
     }
 
-    private void findLengths() {
+    private void updateLengths() {
         lengths = byPrefix.keySet().stream().mapToInt(String::length).distinct().sorted().toArray();
     }
 
@@ -53,17 +53,17 @@ final class PrefixUsage {
         }
     }
 
-    /** Returns the counts that include this lock, the shortest prefix first. */
+    /** Returns the usage of each tracked prefix of the name, the shortest prefix first. */
     List<Usage> of(LockName name) {
 
-        List<Usage> found = new ArrayList<>();
+        List<Usage> usages = new ArrayList<>();
         String text = name.value();
         for (int length : lengths) {
             Usage usage = length > text.length() ? null : byPrefix.get(text.substring(0, length));
             if (usage != null) {
-                found.add(usage);
+                usages.add(usage);
             }
         }
-        return found;
+        return usages;
     }
 }

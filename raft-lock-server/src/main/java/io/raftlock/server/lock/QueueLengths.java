@@ -18,28 +18,28 @@ final class QueueLengths {
 
     /** Counts a new waiter, and returns whether it is the lock's first. */
     boolean joined(LockName name) {
-        int before = byName.merge(name, 1, Integer::sum) - 1;
-        if (before == longerThan.size()) {
+        int oldLength = byName.merge(name, 1, Integer::sum) - 1;
+        if (oldLength == longerThan.size()) {
             longerThan.add(1);
         } else {
-            longerThan.set(before, longerThan.get(before) + 1);
+            longerThan.set(oldLength, longerThan.get(oldLength) + 1);
         }
-        return before == 0;
+        return oldLength == 0;
     }
 
     /** Removes a waiter from the count, and returns whether it was the lock's last. */
     boolean left(LockName name) {
-        int after = byName.merge(name, -1, Integer::sum);
-        if (after == 0) {
+        int newLength = byName.merge(name, -1, Integer::sum);
+        if (newLength == 0) {
             byName.remove(name);
         }
-        int others = longerThan.get(after) - 1;
-        if (others == 0) {
-            longerThan.remove(after);
+        int longerQueues = longerThan.get(newLength) - 1;
+        if (longerQueues == 0) {
+            longerThan.remove(newLength);
         } else {
-            longerThan.set(after, others);
+            longerThan.set(newLength, longerQueues);
         }
-        return after == 0;
+        return newLength == 0;
     }
 
     int longest() {

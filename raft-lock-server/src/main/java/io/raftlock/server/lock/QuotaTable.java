@@ -23,19 +23,15 @@ public final class QuotaTable {
 
     private final TreeMap<Key, Quota> quotas = new TreeMap<>(Key.ORDER);
 
-    /**
-     * Creates a table in which later quotas replace earlier ones with the same key.
-     *
-     * @param changes of which a later one replaces an earlier one for the same thing
-     */
+    /** Creates a table in which later quotas replace earlier ones with the same key. */
     QuotaTable(List<Quota> changes) {
         changes.forEach(
                 quota -> quotas.put(new Key(quota.scope(), quota.name(), quota.resource()), quota));
         quotas.values().removeIf(quota -> quota.most() == Quota.UNLIMITED);
     }
 
-    QuotaTable with(Quota changed) {
-        return new QuotaTable(Stream.concat(quotas.values().stream(), Stream.of(changed)).toList());
+    QuotaTable with(Quota quota) {
+        return new QuotaTable(Stream.concat(quotas.values().stream(), Stream.of(quota)).toList());
     }
 
     public boolean isEmpty() {
@@ -48,17 +44,17 @@ public final class QuotaTable {
     }
 
     /**
-     * Returns a refusal message if {@code wanted} exceeds the quota of the client or prefix, or
+     * Returns a refusal message if {@code amount} exceeds the quota of the client or prefix, or
      * else null.
      */
     public @Nullable String objectionTo(
-            Quota.Scope scope, String name, Quota.Resource resource, int wanted) {
+            Quota.Scope scope, String name, Quota.Resource resource, int amount) {
         boolean isClient = scope == Quota.Scope.CLIENT;
         Quota quota = quotas.get(new Key(scope, name, resource));
         if (quota == null && isClient) {
             quota = quotas.get(new Key(scope, "", resource));
         }
-        if (quota == null || wanted <= quota.most()) {
+        if (quota == null || amount <= quota.most()) {
             return null;
         }
         // No formatter: the text is replicated, and must not depend on the node's locale.

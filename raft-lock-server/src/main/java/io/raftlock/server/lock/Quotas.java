@@ -25,11 +25,13 @@ public final class Quotas {
     private final Locks locks;
     private QuotaTable table;
 
-    Quotas(List<Quota> saved, Sessions sessions, Locks locks) {
+    Quotas(List<Quota> savedQuotas, Sessions sessions, Locks locks) {
         this.sessions = sessions;
         this.locks = locks;
-        table = new QuotaTable(saved);
-        saved.stream().filter(Quotas::isForPrefix).forEach(quota -> locks.countUnder(quota.name()));
+        table = new QuotaTable(savedQuotas);
+        savedQuotas.stream()
+                .filter(Quotas::isForPrefix)
+                .forEach(quota -> locks.countUnder(quota.name()));
     }
 
     private static boolean isForPrefix(Quota quota) {
@@ -60,8 +62,8 @@ public final class Quotas {
                     "a prefix has quotas of locks, waiters, latches and semaphores only:"
                             + " set this one for a client");
         }
-        QuotaTable changed = table.with(quota);
-        List<Quota> all = changed.all();
+        QuotaTable newTable = table.with(quota);
+        List<Quota> all = newTable.all();
         if (all.size() > MAX_QUOTAS) {
             return new Outcome.Refused(
                     ErrorCode.CHANGE_REFUSED,
@@ -69,7 +71,7 @@ public final class Quotas {
                             + MAX_QUOTAS
                             + " quotas, which is the limit: remove one first");
         }
-        table = changed;
+        table = newTable;
         if (all.stream().anyMatch(each -> isForPrefix(each) && each.name().equals(quota.name()))) {
             locks.countUnder(quota.name());
         } else {
@@ -120,7 +122,7 @@ public final class Quotas {
             List<LockName> names,
             Quota.Resource resource,
             Predicate<LockName> addsToPrefix) {
-        LinkedHashMap<String, Integer> more = new LinkedHashMap<>();
+        LinkedHashMap<String, Integer> addedByPrefix = new LinkedHashMap<>();
         for (LockName name : names) {
             if (addsToPrefix.test(name)) {
                 for (Usage usage : locks.totals().prefixes().of(name)) {
@@ -129,7 +131,7 @@ public final class Quotas {
                                     Quota.Scope.PREFIX,
                                     usage,
                                     resource,
-                                    more.merge(usage.name(), 1, Integer::sum));
+                                    addedByPrefix.merge(usage.name(), 1, Integer::sum));
                     if (refusal != null) {
                         return refusal;
                     }
@@ -141,7 +143,7 @@ public final class Quotas {
 
     private @Nullable Outcome refusal(
             Quota.Scope scope, Usage usage, Quota.Resource resource, int more) {
-        String why = table.objectionTo(scope, usage.name(), resource, usage.of(resource) + more);
-        return why == null ? null : new Outcome.Refused(ErrorCode.LIMIT_REACHED, why);
+        String detail = table.objectionTo(scope, usage.name(), resource, usage.of(resource) + more);
+        return detail == null ? null : new Outcome.Refused(ErrorCode.LIMIT_REACHED, detail);
     }
 }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Issues spare tokens for cached locks, recalls them, and applies forced releases. Owned by the
- * state machine.
+ * Issues {@link SpareTokens} for cached locks, recalls such locks when others request them, and
+ * applies forced releases. Owned by the state machine.
  */
 final class Recalls {
     private final Sessions sessions;
@@ -21,7 +21,7 @@ final class Recalls {
     private final HoldReports reports;
 
     /** Holds that have asked for spare tokens in the entry that is being applied. */
-    private final List<Claim> wantTokens = new ArrayList<>();
+    private final List<Claim> tokenRequests = new ArrayList<>();
 
     Recalls(Sessions sessions, Locks locks, Rules rules, HoldReports reports) {
         this.rules = rules;
@@ -35,18 +35,18 @@ final class Recalls {
      */
     void offerTokens(Claim claim) {
         if (claim.lock().terms().isCached()) {
-            wantTokens.add(claim);
+            tokenRequests.add(claim);
         }
     }
 
     /**
      * Issues the entry's unused positions as spare tokens. These exceed every token of the entry,
-     * so only holds that still exist get them. If the lock has waiters, only a proxy gets them,
-     * along with a recall.
+     * so only holds that still exist get them. If the lock has waiters, only a {@linkplain
+     * Claim#isProxy proxy} gets them, along with a recall.
      */
     void entryEnded(SpareTokens spare, List<Notice> notices) {
-        List<Notice> recalled = new ArrayList<>(0);
-        for (Claim claim : wantTokens) {
+        List<Notice> recallNotices = new ArrayList<>(0);
+        for (Claim claim : tokenRequests) {
             Lock lock = locks.find(claim.name());
             boolean isAwaited = lock != null && lock.waiterCount() > 0;
             Grant hold =
@@ -57,13 +57,13 @@ final class Recalls {
                     && recallOf(claim) == null) {
                 locks.replace(hold, hold.with(spare));
                 if (isAwaited) {
-                    recalled.add(recall(hold, 0, ""));
+                    recallNotices.add(recall(hold, 0, ""));
                 }
             }
         }
         // Recalls precede the grants, so that clients count every hand-off.
-        notices.addAll(0, recalled);
-        wantTokens.clear();
+        notices.addAll(0, recallNotices);
+        tokenRequests.clear();
     }
 
     /** Returns the cached holds that block a request. */
@@ -71,18 +71,18 @@ final class Recalls {
         if (locks.totals().cachedCount() == 0) {
             return List.of();
         }
-        List<Grant> cached = new ArrayList<>();
+        List<Grant> cachedHolds = new ArrayList<>();
         for (LockName name : wanted) {
             Lock lock = locks.find(name);
             Grant hold = lock == null ? null : lock.oldestGrant();
             if (hold != null && hold.isCached()) {
-                cached.add(hold);
+                cachedHolds.add(hold);
             }
         }
-        return cached;
+        return cachedHolds;
     }
 
-    /** Recalls those of the wanted locks that are cached. */
+    /** Recalls each of the given locks that is cached. */
     void recall(List<LockName> wanted, List<Notice> notices) {
         for (Grant hold : cachedHolds(wanted)) {
             if (recallOf(hold.claim()) == null) {
@@ -114,18 +114,20 @@ final class Recalls {
                 locks.replace(hold, hold.revoked(graceEndMillis));
                 continue;
             }
-            Recall before = recallOf(hold.claim());
-            if (before == null || !before.isForced() || graceEndMillis < before.graceEndMillis()) {
-                Notice.HoldRecalled recalled = recall(hold, graceEndMillis, force.reason());
-                notices.add(recalled);
+            Recall oldRecall = recallOf(hold.claim());
+            if (oldRecall == null
+                    || !oldRecall.isForced()
+                    || graceEndMillis < oldRecall.graceEndMillis()) {
+                Notice.HoldRecalled notice = recall(hold, graceEndMillis, force.reason());
+                notices.add(notice);
                 // A client that missed the recall would keep using its cached lock.
                 if (!hold.isCached()) {
-                    endBy(hold, recalled.recall().deadlineMillis());
+                    capDeadline(hold, notice.recall().deadlineMillis());
                 }
             }
         }
         return holds.isEmpty()
-                ? new Outcome.Refused(ErrorCode.NOT_HOLDER, noHolder(force))
+                ? new Outcome.Refused(ErrorCode.NOT_HOLDER, noHolderMessage(force))
                 : new Outcome.Done();
     }
 
@@ -136,28 +138,31 @@ final class Recalls {
                 && lock.withToken(force.token(), 2).size() > 1;
     }
 
+    /** Returns the lock's holds that the forced release selects by token and session. */
     private List<Grant> meantBy(Command.ForceRelease force, Lock lock) {
         Session session = force.namesSession() ? sessions.find(force.session()) : null;
         // Looks through the session's holds or the lock's, whichever are fewer.
-        int most = session == null ? Integer.MAX_VALUE : session.holdCount() + 1;
-        List<Grant> ofLock =
-                force.token() == 0 ? lock.grants(most) : lock.withToken(force.token(), most);
+        int maxCount = session == null ? Integer.MAX_VALUE : session.holdCount() + 1;
+        List<Grant> lockHolds =
+                force.token() == 0
+                        ? lock.grants(maxCount)
+                        : lock.withToken(force.token(), maxCount);
         Stream<Grant> holds =
-                session != null && ofLock.size() == most
+                session != null && lockHolds.size() == maxCount
                         ? session.holds().stream()
                                 .flatMap(claim -> Stream.ofNullable(lock.grantOf(claim)))
-                        : ofLock.stream();
+                        : lockHolds.stream();
         return holds.filter(force::isFor).toList();
     }
 
-    private static String noHolder(Command.ForceRelease force) {
+    private static String noHolderMessage(Command.ForceRelease force) {
         String who = force.namesSession() ? "that session does not hold" : "nobody holds";
         return force.token() == 0
                 ? who + " the lock"
                 : who + " the lock with this token: look at it again";
     }
 
-    private void endBy(Grant hold, long endMillis) {
+    private void capDeadline(Grant hold, long endMillis) {
         if (!hold.isExpired(endMillis)) {
             locks.replace(hold, hold.until(endMillis));
         }

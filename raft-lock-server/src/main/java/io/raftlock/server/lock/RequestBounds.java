@@ -62,7 +62,7 @@ final class RequestBounds {
                 && new LinkedHashSet<>(names).size() == names.size();
     }
 
-    /** Whether the hold can become a reservation. Only that of a single mutex can. */
+    /** Whether the hold can become a reservation. Only a hold of a single mutex can. */
     static boolean canBeReserved(LockRequest lock) {
         return lock.mode().equals(LockMode.MUTEX) && !lock.isSet();
     }

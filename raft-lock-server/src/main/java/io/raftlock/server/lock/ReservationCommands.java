@@ -5,7 +5,10 @@ import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 
-/** Applies the commands that detach holds and take them up. Owned by the state machine. */
+/**
+ * Applies the commands that <i>detach</i> a hold from its session, leaving a reservation, and that
+ * <i>take up</i> a reservation, making it a session's hold again. Owned by the state machine.
+ */
 final class ReservationCommands {
     private final Locks locks;
     private final Quotas quotas;
@@ -64,8 +67,8 @@ final class ReservationCommands {
         }
         // A client's own reservation counts against its quota already.
         String client = reserved.toEntry().client();
-        boolean isOwn = !client.isEmpty() && client.equals(session.usage().name());
-        Outcome overQuota = isOwn ? null : quotas.refusalForLocks(session, claim);
+        boolean isOwnReservation = !client.isEmpty() && client.equals(session.usage().name());
+        Outcome overQuota = isOwnReservation ? null : quotas.refusalForLocks(session, claim);
         if (overQuota != null) {
             return overQuota;
         }

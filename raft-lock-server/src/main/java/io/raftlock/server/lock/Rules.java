@@ -75,13 +75,16 @@ final class Rules {
 
     /**
      * Before format 6, reservations count against no quota, a take-up drops the minimum hold, and
-     * cancelling it frees the lock.
+     * cancelling a take-up frees the lock.
      */
     boolean tracksHandovers() {
         return isFormat6();
     }
 
-    /** Before format 6, a restore keeps the token of a reservation, and a take-up must name it. */
+    /**
+     * Before format 6, a restore keeps the token of a reservation, and a take-up must present that
+     * token.
+     */
     boolean takesUpRestoredReservations() {
         return isFormat6();
     }

@@ -46,8 +46,8 @@ final class Session {
     private final TreeSet<Claim> waits = new TreeSet<>(BY_NUMBER);
     private final HoldsByOwner holdsByOwner = new HoldsByOwner(holds);
 
-    /** How many of the holds and waits are proxies. */
-    private int proxies;
+    /** How many of the holds and waits are {@linkplain Claim#isProxy proxies}. */
+    private int proxyCount;
 
     Session(
             SessionId id,
@@ -88,7 +88,7 @@ final class Session {
         return metadata;
     }
 
-    /** Returns the id of the user that opened it. */
+    /** Returns the id of the user that opened the session. */
     long user() {
         return user;
     }
@@ -137,22 +137,22 @@ final class Session {
     }
 
     boolean isWaiting(long number) {
-        return waits.contains(key(number));
+        return waits.contains(searchKey(number));
     }
 
     private @Nullable Claim find(NavigableSet<Claim> claims, long number) {
-        Claim next = claims.ceiling(key(number));
+        Claim next = claims.ceiling(searchKey(number));
         return next != null && next.number() == number ? next : null;
     }
 
-    private Claim key(long number) {
+    private Claim searchKey(long number) {
         return new Claim(id, number, ANY_LOCK);
     }
 
     void addHold(Claim claim) {
         Invariant.check(holds.add(claim), "a request claims once");
         holdsByOwner.added(claim);
-        proxies += claim.isProxy() ? 1 : 0;
+        proxyCount += claim.isProxy() ? 1 : 0;
         usage.add(Quota.Resource.LOCKS, claim.lockCount());
         if (!waits.isEmpty()) {
             updateBlocked(claim);
@@ -165,7 +165,7 @@ final class Session {
         holdsByOwner.removed(claim);
         usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         recalls.holdEnded(claim.number());
-        proxies -= claim.isProxy() ? 1 : 0;
+        proxyCount -= claim.isProxy() ? 1 : 0;
         if (!waits.isEmpty()) {
             updateBlocked(claim);
         }
@@ -175,7 +175,7 @@ final class Session {
         Invariant.check(waits.add(claim), "a request claims once");
         usage.add(Quota.Resource.LOCKS, claim.lockCount());
         usage.add(Quota.Resource.WAITERS, claim.lockCount());
-        proxies += claim.isProxy() ? 1 : 0;
+        proxyCount += claim.isProxy() ? 1 : 0;
         blocked.add(claim);
         updateBlocked(claim);
     }
@@ -184,13 +184,13 @@ final class Session {
         Invariant.check(waits.remove(claim), "a wait is known to its session");
         usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         usage.add(Quota.Resource.WAITERS, -claim.lockCount());
-        proxies -= claim.isProxy() ? 1 : 0;
+        proxyCount -= claim.isProxy() ? 1 : 0;
         blocked.remove(claim);
         updateBlocked(claim);
     }
 
-    private void updateBlocked(Claim changed) {
-        blocked.update(changed.owner(), hasHolds(changed));
+    private void updateBlocked(Claim claim) {
+        blocked.update(claim.owner(), hasHolds(claim));
     }
 
     int waitCount() {
@@ -217,13 +217,13 @@ final class Session {
     }
 
     /** Returns the first claims: waits before holds, each in the order of the requests. */
-    List<Claim> claims(int most) {
-        return Stream.concat(waits.stream(), holds.stream()).limit(most).toList();
+    List<Claim> claims(int maxCount) {
+        return Stream.concat(waits.stream(), holds.stream()).limit(maxCount).toList();
     }
 
     /** Returns the holds and waits with this number or a higher one. */
     Stream<Claim> claimsFrom(long number) {
-        Claim first = key(number);
+        Claim first = searchKey(number);
         return Stream.concat(holds.tailSet(first).stream(), waits.tailSet(first).stream());
     }
 
@@ -233,7 +233,7 @@ final class Session {
      * session has proxies, because the caller may be queued behind a proxy of any age.
      */
     long blockedAfter(Claim hold) {
-        return proxies > 0 ? 0 : hold.number();
+        return proxyCount > 0 ? 0 : hold.number();
     }
 
     /** Whether the request's caller is known to hold a lock. */
@@ -243,7 +243,10 @@ final class Session {
                 || hasHolds(request);
     }
 
-    /** Whether the request is nested in the hold, directly or through other holds. */
+    /**
+     * Whether the request is {@linkplain Claim#nestedIn nested} in the hold, directly or through
+     * other holds.
+     */
     boolean isNested(Claim request, Grant hold, WorkBudget.Search search) {
         Claim inner = request;
         for (int depth = 0; depth < ProtocolLimits.MAX_LOCKS_IN_SET; depth++) {
@@ -259,7 +262,7 @@ final class Session {
         return false;
     }
 
-    /** Whether a node has opened it for callers of its Redis port. */
+    /** Whether a node opened this session for callers of its Redis port. */
     boolean isRedisSession() {
         return metadata.name().equals(KeyLimits.CLIENT_NAME);
     }
@@ -269,7 +272,7 @@ final class Session {
      * inclusive.
      */
     Collection<Claim> waitsBetween(long after, long upTo) {
-        return waits.subSet(key(after), false, key(upTo), true);
+        return waits.subSet(searchKey(after), false, searchKey(upTo), true);
     }
 
     SessionRecord toRecord() {

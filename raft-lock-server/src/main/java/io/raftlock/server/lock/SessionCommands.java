@@ -128,15 +128,16 @@ final class SessionCommands {
     }
 
     /**
-     * Applies a user change. Every session must have a valid user, so it ends when its user does.
+     * Applies a user change. Every session must have a valid user, so removing a user or renewing
+     * its secret ends the user's sessions.
      */
     Outcome changeUser(LogPosition at, Command.ChangeUser command) {
         UserChange change = command.change();
         User before = access.find(change.name());
         Outcome outcome = access.change(epoch.numberAt(at), change, sessions.size() > 0);
         if (change instanceof UserChange.Revoke) {
-            List<Session> own = before == null ? List.of() : sessions.ofUser(before.id());
-            claims.denyWaits(at, access, rules.revokesPerUser() ? own : sessions.all());
+            List<Session> userSessions = before == null ? List.of() : sessions.ofUser(before.id());
+            claims.denyWaits(at, access, rules.revokesPerUser() ? userSessions : sessions.all());
         } else if (before != null && access.find(before.id()) == null) {
             claims.reports().removing(before);
             end(at, sessions.ofUser(before.id()), EndReason.SESSION_CLOSED);
@@ -144,14 +145,14 @@ final class SessionCommands {
         return outcome;
     }
 
-    private void end(LogPosition at, List<Session> ended, EndReason reason) {
+    private void end(LogPosition at, List<Session> endedSessions, EndReason reason) {
         claims.endAll(
                 at,
-                ended,
+                endedSessions,
                 reason == EndReason.SESSION_EXPIRED
                         ? HoldRecord.Outcome.SESSION_EXPIRED
                         : HoldRecord.Outcome.SESSION_CLOSED);
-        for (Session session : ended) {
+        for (Session session : endedSessions) {
             sessions.remove(session);
             notices.add(new Notice.SessionEnded(session.id(), reason));
         }

@@ -11,19 +11,23 @@ import java.util.stream.Stream;
 
 /** The recalls of one session's holds. They are replicated, so that any leader can repeat them. */
 final class SessionRecalls {
-    /** The maximum number of open recalls, and of enforced ones, in a keep-alive response. */
+    /**
+     * The maximum number of pending recalls, and of {@linkplain Recall#isEnforced enforced} ones,
+     * in a keep-alive response.
+     */
     static final int MAX_PER_KEEP_ALIVE = InternalLimits.FORCED_RELEASES_KEPT;
 
-    private final TreeMap<Long, Recall> open = new TreeMap<>();
+    /** The recalls of holds that have not ended yet, by request number. */
+    private final TreeMap<Long, Recall> pendingRecalls = new TreeMap<>();
 
     /** The most recently enforced recalls, oldest first. */
-    private final List<Recall> enforced = new ArrayList<>();
+    private final List<Recall> enforcedRecalls = new ArrayList<>();
 
     private Footprint footprint = new Footprint();
 
     /** Returns the recall of a current hold, or null. */
     @Nullable Recall of(long number) {
-        return open.isEmpty() ? null : open.get(number);
+        return pendingRecalls.isEmpty() ? null : pendingRecalls.get(number);
     }
 
     /** Returns the hold's recall if it is a forced release, or else null. */
@@ -34,19 +38,22 @@ final class SessionRecalls {
 
     void put(Recall recall) {
         if (!recall.isEnforced()) {
-            footprint.add(open.put(recall.number(), recall) == null ? Footprint.RECALL_BYTES : 0);
+            footprint.add(
+                    pendingRecalls.put(recall.number(), recall) == null
+                            ? Footprint.RECALL_BYTES
+                            : 0);
             return;
         }
-        enforced.add(recall);
-        if (enforced.size() > MAX_PER_KEEP_ALIVE) {
-            enforced.remove(0);
+        enforcedRecalls.add(recall);
+        if (enforcedRecalls.size() > MAX_PER_KEEP_ALIVE) {
+            enforcedRecalls.remove(0);
         } else {
             footprint.add(Footprint.RECALL_BYTES);
         }
     }
 
     void holdEnded(long number) {
-        if (!open.isEmpty() && open.remove(number) != null) {
+        if (!pendingRecalls.isEmpty() && pendingRecalls.remove(number) != null) {
             footprint.add(-Footprint.RECALL_BYTES);
         }
     }
@@ -59,31 +66,33 @@ final class SessionRecalls {
 
     /** Drops all recalls, when the session ends. */
     void clear() {
-        footprint.add(-(long) (open.size() + enforced.size()) * Footprint.RECALL_BYTES);
-        open.clear();
-        enforced.clear();
+        footprint.add(
+                -(long) (pendingRecalls.size() + enforcedRecalls.size()) * Footprint.RECALL_BYTES);
+        pendingRecalls.clear();
+        enforcedRecalls.clear();
     }
 
     /**
      * Returns the recalls to repeat in a keep-alive response.
      *
-     * @param turn any number; selects the page of open recalls if there are several
+     * @param turn any number; selects the page of pending recalls if they do not fit into one
      */
     List<Recall> toTell(long turn, long pageSize) {
-        if (open.isEmpty() && enforced.isEmpty()) {
+        if (pendingRecalls.isEmpty() && enforcedRecalls.isEmpty()) {
             return List.of();
         }
-        long page = Math.floorMod(turn, Math.max(1, (open.size() + pageSize - 1) / pageSize));
+        long page =
+                Math.floorMod(turn, Math.max(1, (pendingRecalls.size() + pageSize - 1) / pageSize));
         return Stream.concat(
-                        open.values().stream().skip(page * pageSize).limit(pageSize),
-                        enforced.stream())
+                        pendingRecalls.values().stream().skip(page * pageSize).limit(pageSize),
+                        enforcedRecalls.stream())
                 .toList();
     }
 
     List<Recall> copy() {
-        if (open.isEmpty()) {
-            return List.copyOf(enforced);
+        if (pendingRecalls.isEmpty()) {
+            return List.copyOf(enforcedRecalls);
         }
-        return Stream.concat(open.values().stream(), enforced.stream()).toList();
+        return Stream.concat(pendingRecalls.values().stream(), enforcedRecalls.stream()).toList();
     }
 }

@@ -51,6 +51,6 @@ public record SessionRecord(
                 List.of());
     }
 
-    /** The outcome of the request with that number. */
+    /** The outcome of the request with the given number. */
     public record Answer(long number, Outcome outcome) {}
 }

@@ -33,7 +33,7 @@ public final class SessionRequests {
         return find(id).filter(session -> session.requests().answerTo(number) == null).isPresent();
     }
 
-    /** Returns the highest number whose answer the session has forgotten. */
+    /** Returns the request number up to which answers have been acknowledged and discarded. */
     public long answeredUpTo(SessionId id) {
         return find(id).map(session -> session.requests().answeredUpTo()).orElse(0L);
     }

@@ -27,9 +27,9 @@ final class Sessions {
     private final Footprint footprint;
 
     /** Used for paged listings. Commands use the faster hash lookup. */
-    private final TreeMap<SessionId, Session> sorted = new TreeMap<>();
+    private final TreeMap<SessionId, Session> sortedById = new TreeMap<>();
 
-    private int checkpoints;
+    private int checkpointCount;
 
     Sessions(ClientUsage clients, Footprint footprint) {
         this.clients = clients;
@@ -57,11 +57,11 @@ final class Sessions {
     }
 
     Session get(SessionId id) {
-        Session found = byId.get(id);
-        if (found == null) {
+        Session session = byId.get(id);
+        if (session == null) {
             throw new IllegalStateException("invariant broken: a claim's session is open");
         }
-        return found;
+        return session;
     }
 
     /** Returns the client that opened the session; one without a name if it is not open. */
@@ -75,7 +75,8 @@ final class Sessions {
     }
 
     /**
-     * Counts a session of this client that is about to be added, and returns the client's counts.
+     * Counts a session of this client that is about to be added, and returns the client's quota
+     * usage.
      */
     Usage join(String client) {
         return clients.add(client, Quota.Resource.SESSIONS, 1);
@@ -83,11 +84,11 @@ final class Sessions {
 
     /** Returns the sessions that were opened after this one, in order. */
     Iterable<Session> after(SessionId id) {
-        return sorted.tailMap(id, false).values();
+        return sortedById.tailMap(id, false).values();
     }
 
     void add(Session session) {
-        sorted.put(session.id(), session);
+        sortedById.put(session.id(), session);
         if (session.isRedisSession()) {
             byRedisUser
                     .computeIfAbsent(session.usage().name(), any -> new LinkedHashSet<>())
@@ -97,21 +98,28 @@ final class Sessions {
         footprint.add(Footprint.ofSession(session.metadata()));
         session.requests().chargeTo(footprint);
         session.recalls().chargeTo(footprint);
-        checkpoints += session.hasCheckpoint() ? 1 : 0;
+        checkpointCount += session.hasCheckpoint() ? 1 : 0;
         Invariant.check(byId.put(session.id(), session) == null, "a session id is used once");
         Invariant.check(bySecret.put(session.secret(), session) == null, "a secret is used once");
     }
 
     void remove(Session session) {
-        checkpoints -= session.hasCheckpoint() ? 1 : 0;
+        checkpointCount -= session.hasCheckpoint() ? 1 : 0;
         byId.remove(session.id());
         bySecret.remove(session.secret());
-        sorted.remove(session.id());
+        sortedById.remove(session.id());
         byRedisUser.computeIfPresent(
                 session.usage().name(),
-                (user, own) -> own.remove(session) && own.isEmpty() ? null : own);
+                (user, userSessions) ->
+                        userSessions.remove(session) && userSessions.isEmpty()
+                                ? null
+                                : userSessions);
         byUser.computeIfPresent(
-                session.user(), (user, own) -> own.remove(session) && own.isEmpty() ? null : own);
+                session.user(),
+                (user, userSessions) ->
+                        userSessions.remove(session) && userSessions.isEmpty()
+                                ? null
+                                : userSessions);
         footprint.add(-Footprint.ofSession(session.metadata()));
         session.requests().clear();
         session.recalls().clear();
@@ -133,17 +141,17 @@ final class Sessions {
     }
 
     boolean hasCheckpoints() {
-        return checkpoints > 0;
+        return checkpointCount > 0;
     }
 
     void checkpoint(Session session, long deadlineMillis) {
-        checkpoints++;
+        checkpointCount++;
         session.checkpoint(deadlineMillis);
     }
 
     /** See {@link Session#touch}. */
     void touch(Session session, LogPosition at) {
-        checkpoints -= session.hasCheckpoint() ? 1 : 0;
+        checkpointCount -= session.hasCheckpoint() ? 1 : 0;
         session.touch(at);
     }
 

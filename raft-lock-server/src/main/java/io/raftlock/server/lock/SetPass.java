@@ -8,8 +8,8 @@ import io.raftlock.protocol.SessionId;
  *
  * @param number the number of the set's acquire in its session
  * @param roundToken holds with a lower token are older than the current round; 0 during a pause
- * @param passedLocks a bit mask of the set's locks whose current holds entitle nobody to another
- *     bypass
+ * @param passedLocks a bit mask of the set's locks whose current holds do not justify a further
+ *     bypass under the name-order rule of {@link SetRounds}
  * @param pauseMillis the length of the latest pause
  * @param lastPassMillis when the round or the pause began, on the cluster clock
  */

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The state of each waiting set that has been bypassed. */
+/** The state of each waiting lock set that has been bypassed. */
 final class SetPasses {
 
     private record Key(SessionId session, long number) {
@@ -23,13 +23,16 @@ final class SetPasses {
         return bySet.get(new Key(set.session(), set.number()));
     }
 
-    /** Returns a bit for each of the set's locks that the other claim wants. */
-    static int bits(Claim set, Claim passing) {
+    /**
+     * Returns a mask in which bit {@code i} is set if the claim requests lock {@code i} of the lock
+     * set.
+     */
+    static int bits(Claim set, Claim claim) {
         List<LockName> names = set.names();
         int bits = 0;
-        for (LockName name : passing.names()) {
-            int at = names.indexOf(name);
-            bits |= at < 0 ? 0 : 1 << at;
+        for (LockName name : claim.names()) {
+            int index = names.indexOf(name);
+            bits |= index < 0 ? 0 : 1 << index;
         }
         return bits;
     }

@@ -18,15 +18,15 @@ import java.util.List;
  * provided that every set at the head of their queues waits for it, directly or indirectly. Queues
  * are never reordered.
  *
- * <p>A short search runs whenever a wait begins or a set keeps a lock free. The leader's stamps
- * trigger a longer, periodic <i>review</i>, which finds what the short search missed and what
- * {@link SetRounds} postponed.
+ * <p>A short search runs whenever a wait begins or a set keeps a lock free. The leader's {@link
+ * Command.Stamp} commands trigger a longer, periodic <i>review</i>, which finds what the short
+ * search missed and what {@link SetRounds} postponed.
  */
 final class SetPassing {
     private static final int SHORT_SEARCH_STEPS = 512;
     private static final long REVIEW_INTERVAL_MILLIS = 250;
     private static final int LATEST_CANDIDATES = 4;
-    private static final long SCATTER_FACTOR = 0x9E37_79B9_7F4A_7C15L;
+    private static final long HASH_MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
     private final Sessions sessions;
     private final Locks locks;
@@ -50,7 +50,7 @@ final class SetPassing {
         this.rules = rules;
         rounds = claims.rounds();
         queues = new SetQueues(sessions, locks);
-        legacy = new LegacySetPasses(locks, sessions, claims, queues, this::reviewBy);
+        legacy = new LegacySetPasses(locks, sessions, claims, queues, this::scheduleReview);
         this.sessions = sessions;
         this.locks = locks;
         this.claims = claims;
@@ -61,7 +61,9 @@ final class SetPassing {
         reviewedUpTo = saved.reviewedUpTo();
     }
 
-    /** Whether a new claim bypasses the sets that block it. If so, the caller must grant it. */
+    /**
+     * Whether a new claim bypasses the sets that block it. If so, the claim must then be granted.
+     */
     boolean passes(LogPosition at, Claim claim) {
         return passes(at, claim, budget.search(SHORT_SEARCH_STEPS));
     }
@@ -117,6 +119,7 @@ final class SetPassing {
         }
     }
 
+    /** Grants the waiters that {@code from} depends on and that may bypass a set. */
     private void review(LogPosition at, Claim from, WorkBudget.Search search) {
         if (!rules.passesSetsByCaller()) {
             legacy.review(at, from, search);
@@ -141,7 +144,7 @@ final class SetPassing {
      * usually waited longer.
      */
     private List<Claim> candidates(LogPosition at, Claim from, WorkBudget.Search search) {
-        List<Claim> found = new ArrayList<>();
+        List<Claim> candidates = new ArrayList<>();
         int stepsForPasses = search.stepsLeft() / 2;
         boolean unused =
                 new WaitWalk(sessions, locks, search, Scope.CLIENT)
@@ -149,19 +152,23 @@ final class SetPassing {
                                 from,
                                 wait -> {
                                     if (!queues.setsAhead(wait, search).isEmpty()) {
-                                        found.add(wait);
+                                        candidates.add(wait);
                                     }
-                                    return !found.isEmpty() && search.stepsLeft() <= stepsForPasses;
+                                    return !candidates.isEmpty()
+                                            && search.stepsLeft() <= stepsForPasses;
                                 },
                                 hold -> false);
-        found.sort(Claim.ORDER.reversed());
-        long scattered = at.value() * SCATTER_FACTOR;
-        int among =
-                scattered >>> 62 == 0 ? found.size() : Math.min(found.size(), LATEST_CANDIDATES);
-        if (among > 0) {
-            Collections.swap(found, 0, Math.floorMod(Long.hashCode(scattered), among));
+        candidates.sort(Claim.ORDER.reversed());
+        long positionHash = at.value() * HASH_MULTIPLIER;
+        int choiceCount =
+                positionHash >>> 62 == 0
+                        ? candidates.size()
+                        : Math.min(candidates.size(), LATEST_CANDIDATES);
+        if (choiceCount > 0) {
+            Collections.swap(
+                    candidates, 0, Math.floorMod(Long.hashCode(positionHash), choiceCount));
         }
-        return found;
+        return candidates;
     }
 
     /** Decides whether the claim bypasses the sets ahead of it, and if so updates their state. */
@@ -188,7 +195,7 @@ final class SetPassing {
                                     session.callerHoldsAnyLock(claim)
                                             && queues.waitsFor(set, claim, search, Scope.CALLER));
             if (pass == null) {
-                reviewBy(rounds.pause(set, claims.clockMillis()));
+                scheduleReview(rounds.pause(set, claims.clockMillis()));
                 return false;
             }
             passed.add(pass);
@@ -197,7 +204,7 @@ final class SetPassing {
         return !passed.isEmpty();
     }
 
-    private void reviewBy(long clockMillis) {
+    private void scheduleReview(long clockMillis) {
         reviewMillis = Math.min(reviewMillis, clockMillis);
     }
 

@@ -6,7 +6,7 @@ import io.raftlock.server.lock.WaitWalk.Scope;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Finds the sets that block a claim, and what those sets are waiting for. */
+/** Finds the lock sets that block a claim, and what those sets are waiting for. */
 final class SetQueues {
     private final Sessions sessions;
     private final Locks locks;

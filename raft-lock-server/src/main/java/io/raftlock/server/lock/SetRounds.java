@@ -11,18 +11,23 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Decides when a request may bypass a set that waits for its session, but perhaps not for its
- * caller. Owned by the state machine.
+ * Decides when a request may bypass a lock set that waits for a hold of the request's session. The
+ * hold may belong to another caller in that session, so unlimited bypasses could starve the set.
+ * Owned by the state machine.
  *
- * <p>Such requests bypass the set in rounds that are guaranteed to end: see {@link #admits}. If the
- * set is still waiting after a pause, one of its blockers may need another lock, so a new round
- * begins. Pauses grow until they outlast holds that merely overlap. They grow with the time that
- * callers are seen to work, so idle time does not compound.
+ * <p>Such requests bypass the set in rounds that are guaranteed to end: see {@link #admits}. A
+ * round is followed by a <i>pause</i>, in which requests wait so that the set can be granted. If
+ * the set is still waiting after a pause, one of its blockers may need another lock, so a new round
+ * begins. Pauses grow until they outlast holds that merely overlap. Their growth depends on how
+ * long callers were seen to work, so time spent idle in one pause does not multiply the next.
  */
 final class SetRounds {
     private static final long FIRST_PAUSE_MILLIS = 50;
     private static final long MIN_GROWTH_MILLIS = 10;
+
+    /** The value of {@link SetPass#roundToken} during a pause. */
     private static final long PAUSED = 0;
+
     private static final int ALL_LOCKS = -1;
 
     private final Sessions sessions;
@@ -45,15 +50,15 @@ final class SetRounds {
                 Objects.requireNonNullElseGet(
                         locks.passes().of(set),
                         () -> new SetPass(set.session(), set.number(), token, 0, 0, clockMillis));
-        int wanted = SetPasses.bits(set, claim);
-        boolean isNew = !sessions.get(claim.session()).isWaiting(claim.number());
-        if (admits(round, set, wanted, isNew)) {
+        int requestedLocks = SetPasses.bits(set, claim);
+        boolean isNewRequest = !sessions.get(claim.session()).isWaiting(claim.number());
+        if (admits(round, set, requestedLocks, isNewRequest)) {
             return round.passedLocks() == ALL_LOCKS
                     ? round
-                    : withPassedLocks(round, round.passedLocks() & ~wanted);
+                    : withPassedLocks(round, round.passedLocks() & ~requestedLocks);
         }
         if (waitsForCaller.getAsBoolean()) {
-            return withPassedLocks(round, round.passedLocks() | wanted);
+            return withPassedLocks(round, round.passedLocks() | requestedLocks);
         }
         boolean isPauseOver = round.roundToken() == PAUSED && clockMillis >= endMillis(round);
         return isPauseOver
@@ -74,12 +79,14 @@ final class SetRounds {
     long pause(Claim set, long clockMillis) {
         SetPass round = locks.passes().of(set);
         if (round == null || round.roundToken() != PAUSED) {
-            long lastMillis = round == null ? 0 : round.pauseMillis();
+            long previousPauseMillis = round == null ? 0 : round.pauseMillis();
             long workedMillis = round == null ? 0 : clockMillis - round.lastPassMillis();
             long pauseMillis =
                     Math.max(
                             FIRST_PAUSE_MILLIS,
-                            lastMillis + MIN_GROWTH_MILLIS + Math.min(lastMillis, workedMillis));
+                            previousPauseMillis
+                                    + MIN_GROWTH_MILLIS
+                                    + Math.min(previousPauseMillis, workedMillis));
             round =
                     new SetPass(
                             set.session(),
@@ -139,14 +146,15 @@ final class SetRounds {
 
     /**
      * Whether the current round allows a bypass. It does if an earlier waiter or a hold from before
-     * the round blocks the set anyway. It also does if the wanted locks sort after one whose hold
-     * was admitted in this way, which suffices for callers that lock in name order.
+     * the round blocks the set anyway. It also does if the requested locks sort after a held lock
+     * of the set that is not marked in {@link SetPass#passedLocks}, which suffices for callers that
+     * lock in name order.
      */
-    private boolean admits(SetPass round, Claim set, int wanted, boolean isNew) {
+    private boolean admits(SetPass round, Claim set, int requestedLocks, boolean isNewRequest) {
         List<LockName> names = set.names();
-        LockName firstWanted =
+        LockName firstRequested =
                 IntStream.range(0, names.size())
-                        .filter(at -> (wanted & (1 << at)) != 0)
+                        .filter(at -> (requestedLocks & (1 << at)) != 0)
                         .mapToObj(names::get)
                         .min(Comparator.naturalOrder())
                         .orElseThrow();
@@ -155,9 +163,9 @@ final class SetRounds {
             Grant hold = lock.oldestGrant();
             boolean isInOrder =
                     (round.passedLocks() & (1 << at)) == 0
-                            && lock.name().compareTo(firstWanted) < 0;
+                            && lock.name().compareTo(firstRequested) < 0;
             if (!set.equals(lock.head())
-                    || (hold != null && (keepsOpen(round, hold, isNew) || isInOrder))) {
+                    || (hold != null && (keepsOpen(round, hold, isNewRequest) || isInOrder))) {
                 return true;
             }
         }
@@ -169,10 +177,10 @@ final class SetRounds {
      * predate it. A later round serves the caller whose request began it, so it admits only new
      * requests.
      */
-    private static boolean keepsOpen(SetPass round, Grant hold, boolean isNew) {
+    private static boolean keepsOpen(SetPass round, Grant hold, boolean isNewRequest) {
         return round.pauseMillis() == 0
                 ? hold.token() < round.roundToken()
-                : isNew && hold.token() <= round.roundToken();
+                : isNewRequest && hold.token() <= round.roundToken();
     }
 
     private static SetPass withPassedLocks(SetPass round, int bits) {

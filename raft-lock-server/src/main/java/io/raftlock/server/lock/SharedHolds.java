@@ -74,10 +74,10 @@ final class SharedHolds {
         permits = older.permits;
     }
 
-    private SharedHolds writableIn(long current) {
-        return current == generation
+    private SharedHolds writableIn(long targetGeneration) {
+        return targetGeneration == generation
                 ? this
-                : new SharedHolds(this, current, limit, isLimitInherited, upgrade);
+                : new SharedHolds(this, targetGeneration, limit, isLimitInherited, upgrade);
     }
 
     HoldIndex index() {
@@ -105,8 +105,8 @@ final class SharedHolds {
         return grants.size();
     }
 
-    List<Grant> first(int most) {
-        return stream().limit(most).toList();
+    List<Grant> first(int maxCount) {
+        return stream().limit(maxCount).toList();
     }
 
     Stream<Grant> stream() {
@@ -120,8 +120,8 @@ final class SharedHolds {
 
     /** Returns the claim's hold, or null if it has none. */
     @Nullable Grant of(Claim claim) {
-        Grant found = holdOf(grants.get(Key.of(claim)));
-        return found != null && found.claim().equals(claim) ? found : null;
+        Grant hold = holdOf(grants.get(Key.of(claim)));
+        return hold != null && hold.claim().equals(claim) ? hold : null;
     }
 
     /** Returns the owner's hold, or null if it has none. */
@@ -156,20 +156,20 @@ final class SharedHolds {
     SharedHolds with(Grant grant, long currentGeneration) {
         SharedHolds holds = writableIn(currentGeneration);
         Key key = Key.of(grant.claim());
-        HoldIndex.Sequenced before = holds.grants.get(key);
-        holds.grants.put(key, index.add(grant, before));
-        holds.permits += permits(grant) - permits(holdOf(before));
+        HoldIndex.Sequenced oldEntry = holds.grants.get(key);
+        holds.grants.put(key, index.add(grant, oldEntry));
+        holds.permits += permits(grant) - permits(holdOf(oldEntry));
         return holds;
     }
 
     SharedHolds without(Claim claim, long currentGeneration) {
         SharedHolds holds = writableIn(currentGeneration);
-        HoldIndex.Sequenced removed = holds.grants.remove(Key.of(claim));
-        if (removed == null) {
+        HoldIndex.Sequenced removedEntry = holds.grants.remove(Key.of(claim));
+        if (removedEntry == null) {
             throw new IllegalStateException("invariant broken: a hold is known");
         }
-        index.remove(removed);
-        Grant ended = removed.hold();
+        index.remove(removedEntry);
+        Grant ended = removedEntry.hold();
         holds.permits -= permits(ended);
         return holds;
     }
@@ -180,7 +180,7 @@ final class SharedHolds {
     }
 
     /** Returns a version with the given total number of permits. */
-    SharedHolds withLimit(int permitsOfLock, boolean isInherited) {
-        return new SharedHolds(this, generation, permitsOfLock, isInherited, upgrade);
+    SharedHolds withLimit(int newLimit, boolean isInherited) {
+        return new SharedHolds(this, generation, newLimit, isInherited, upgrade);
     }
 }

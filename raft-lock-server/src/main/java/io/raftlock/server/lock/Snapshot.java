@@ -46,13 +46,14 @@ public record Snapshot(
     public static final int RECALLS_FORMAT = 5;
 
     /**
-     * The format that added lifetimes, deletion and keys, and changed several {@link Rules rules}.
+     * The format that added Redis keys and the lifetimes and deletion of latches and resized
+     * semaphores, and changed several {@link Rules rules}.
      */
     public static final int LIFETIMES_FORMAT = 6;
 
     /**
      * The format that added nested acquires, the rules of {@link SetRounds}, the commands for the
-     * history, and the versions and restore grace period of keys.
+     * lock history, and the versions and restore grace period of Redis keys.
      */
     public static final int NESTING_FORMAT = 7;
 

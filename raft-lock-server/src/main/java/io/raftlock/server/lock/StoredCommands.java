@@ -40,12 +40,12 @@ final class StoredCommands {
                 || !RequestBounds.isDuration(resize.lifetimeMillis())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        if (isInUseOtherThanAs(name, LockMode.Kind.SEMAPHORE)
+        if (isUsedAsOtherKind(name, LockMode.Kind.SEMAPHORE)
                 || (rules.storesOnlyWhatWasWritten() && latches.has(name))) {
             return new Outcome.Refused(ErrorCode.WRONG_KIND);
         }
-        SemaphoreLimit before = limits.find(name);
-        Outcome refusal = before == null ? refusalForNewLimit(session, name) : null;
+        SemaphoreLimit oldLimit = limits.find(name);
+        Outcome refusal = oldLimit == null ? refusalForNewLimit(session, name) : null;
         if (refusal != null) {
             return refusal;
         }
@@ -53,10 +53,10 @@ final class StoredCommands {
                 new SemaphoreLimit(
                         name,
                         resize.permits(),
-                        before == null ? creator(session) : before.client(),
+                        oldLimit == null ? creator(session) : oldLimit.client(),
                         newDeadline(
                                 resize.lifetimeMillis(),
-                                before == null ? 0 : before.deadlineMillis())));
+                                oldLimit == null ? 0 : oldLimit.deadlineMillis())));
         setPermits(at, name, resize.permits(), false);
         return new Outcome.Done();
     }
@@ -100,29 +100,32 @@ final class StoredCommands {
 
     // -- latches
 
-    Outcome countDown(LogPosition at, Session session, Request.CountDownWithLifetime down) {
-        LockName name = down.name();
-        if (!RequestBounds.isCount(down.count())
-                || down.by() < 0
-                || !RequestBounds.isDuration(down.lifetimeMillis())) {
+    Outcome countDown(LogPosition at, Session session, Request.CountDownWithLifetime countDown) {
+        LockName name = countDown.name();
+        if (!RequestBounds.isCount(countDown.count())
+                || countDown.by() < 0
+                || !RequestBounds.isDuration(countDown.lifetimeMillis())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         ErrorCode refusal =
-                isInUseOtherThanAs(name, LockMode.Kind.LATCH)
+                isUsedAsOtherKind(name, LockMode.Kind.LATCH)
                         ? ErrorCode.WRONG_KIND
-                        : refusalForLatch(name, down.count());
+                        : refusalForLatch(name, countDown.count());
         if (refusal != null) {
             return new Outcome.Refused(refusal);
         }
-        LatchRecord before = latches.find(name);
+        LatchRecord oldLatch = latches.find(name);
         int remaining =
-                Math.max(0, (before == null ? down.count() : before.remaining()) - down.by());
-        if (down.by() > 0) {
-            Outcome noRoom = before == null ? refusalForNewLatch(session, name, remaining) : null;
+                Math.max(
+                        0,
+                        (oldLatch == null ? countDown.count() : oldLatch.remaining())
+                                - countDown.by());
+        if (countDown.by() > 0) {
+            Outcome noRoom = oldLatch == null ? refusalForNewLatch(session, name, remaining) : null;
             if (noRoom != null) {
                 return noRoom;
             }
-            store(session, down, before, remaining);
+            store(session, countDown, oldLatch, remaining);
         }
         if (remaining == 0) {
             locks.resize(name, LockMode.MAX_PERMITS, false);
@@ -133,25 +136,25 @@ final class StoredCommands {
 
     private void store(
             Session session,
-            Request.CountDownWithLifetime down,
-            @Nullable LatchRecord before,
+            Request.CountDownWithLifetime countDown,
+            @Nullable LatchRecord oldLatch,
             int remaining) {
-        if (before != null
-                && !before.isOpen()
+        if (oldLatch != null
+                && !oldLatch.isOpen()
                 && remaining == 0
                 && rules.storesOnlyWhatWasWritten()) {
-            // Its age for eviction counts from now.
-            latches.remove(down.name());
+            // Reinsert the latch, so that its age for eviction counts from when it opens.
+            latches.remove(countDown.name());
         }
         latches.put(
                 new LatchRecord(
-                        down.name(),
-                        down.count(),
+                        countDown.name(),
+                        countDown.count(),
                         remaining,
-                        before == null ? creator(session) : before.client(),
+                        oldLatch == null ? creator(session) : oldLatch.client(),
                         newDeadline(
-                                down.lifetimeMillis(),
-                                before == null ? 0 : before.deadlineMillis())));
+                                countDown.lifetimeMillis(),
+                                oldLatch == null ? 0 : oldLatch.deadlineMillis())));
     }
 
     /** Returns why a latch with this count cannot be read or awaited, or null if it can. */
@@ -166,8 +169,8 @@ final class StoredCommands {
         if (latch != null) {
             return latch.count() == count ? null : ErrorCode.WRONG_KIND;
         }
-        Lock gate = locks.find(name);
-        Claim waiter = gate == null ? null : gate.head();
+        Lock latchLock = locks.find(name);
+        Claim waiter = latchLock == null ? null : latchLock.head();
         return waiter == null || waiter.lock().mode().limit() == count
                 ? null
                 : ErrorCode.WRONG_KIND;
@@ -187,13 +190,13 @@ final class StoredCommands {
             claims.admitAllWaiters(at, name);
         }
         latches.remove(name);
-        Lock gate = locks.find(name);
-        if (gate != null && gate.kind() == LockMode.Kind.LATCH) {
-            Outcome.Refused why =
+        Lock latchLock = locks.find(name);
+        if (latchLock != null && latchLock.kind() == LockMode.Kind.LATCH) {
+            Outcome.Refused refusal =
                     new Outcome.Refused(
                             ErrorCode.CANCELLED,
                             "the latch was deleted, or its lifetime ended, before it opened");
-            gate.waiting().forEach(waiter -> claims.refuseWaiter(waiter, why));
+            latchLock.waiting().forEach(waiter -> claims.refuseWaiter(waiter, refusal));
             locks.resize(name, 0, false);
             claims.admitWaiters(at, name);
         }
@@ -203,8 +206,8 @@ final class StoredCommands {
 
     Outcome delete(LogPosition at, Request.Delete delete) {
         return switch (delete.of()) {
-            case LATCH -> deleted(deleteLatchIfAny(at, delete.name()));
-            case SEMAPHORE -> deleted(deleteLimitIfAny(at, delete.name()));
+            case LATCH -> deletionOutcome(deleteLatchIfAny(at, delete.name()));
+            case SEMAPHORE -> deletionOutcome(deleteLimitIfAny(at, delete.name()));
             case MUTEX, READ_WRITE -> new Outcome.Refused(ErrorCode.MALFORMED);
         };
     }
@@ -215,19 +218,19 @@ final class StoredCommands {
         Lock lock = locks.find(name);
         Grant hold = lock == null ? null : lock.oldestGrant();
         if (hold == null || !hold.isReservation()) {
-            return deleted(hadLatch || hadLimit);
+            return deletionOutcome(hadLatch || hadLimit);
         }
         claims.endReservation(at, hold, HoldRecord.Outcome.FORCED);
         return new Outcome.Done();
     }
 
     private boolean deleteLatchIfAny(LogPosition at, LockName name) {
-        Lock gate = locks.find(name);
+        Lock latchLock = locks.find(name);
         boolean exists =
                 latches.has(name)
-                        || (gate != null
-                                && gate.kind() == LockMode.Kind.LATCH
-                                && gate.head() != null);
+                        || (latchLock != null
+                                && latchLock.kind() == LockMode.Kind.LATCH
+                                && latchLock.head() != null);
         if (exists) {
             deleteLatch(at, name);
         }
@@ -242,7 +245,7 @@ final class StoredCommands {
         return exists;
     }
 
-    private static Outcome deleted(boolean existed) {
+    private static Outcome deletionOutcome(boolean existed) {
         return existed ? new Outcome.Done() : new Outcome.Refused(ErrorCode.NOT_HOLDER);
     }
 
@@ -278,7 +281,7 @@ final class StoredCommands {
         return lifetimeMillis == 0 ? oldDeadlineMillis : claims.clockMillis() + lifetimeMillis;
     }
 
-    private boolean isInUseOtherThanAs(LockName name, LockMode.Kind kind) {
+    private boolean isUsedAsOtherKind(LockName name, LockMode.Kind kind) {
         Lock lock = locks.find(name);
         return lock != null && lock.kind() != kind;
     }
@@ -287,11 +290,11 @@ final class StoredCommands {
         return rules.storesOnlyWhatWasWritten() ? session.usage().name() : "";
     }
 
-    private static Outcome tableFull(String what) {
+    private static Outcome tableFull(String tableName) {
         return new Outcome.Refused(
                 ErrorCode.LIMIT_REACHED,
                 "the cluster has no room for more "
-                        + what
+                        + tableName
                         + " of this client: delete some, or give them a lifetime");
     }
 }

@@ -53,10 +53,10 @@ final class StoredIndex {
     void remove(StoredEntry entry) {
         byName.computeIfPresent(
                 entry.name().value(),
-                (name, all) ->
-                        all.size() == 1
+                (name, entries) ->
+                        entries.size() == 1
                                 ? null
-                                : all.stream().filter(each -> !each.equals(entry)).toList());
+                                : entries.stream().filter(each -> !each.equals(entry)).toList());
         byDeadline.remove(entry);
         count(entry, -1);
     }
@@ -82,14 +82,14 @@ final class StoredIndex {
         return byName.tailMap(name, false).values();
     }
 
-    /** Adds the latches and semaphores under a prefix to its counts. */
+    /** Adds the latches and semaphores under a prefix to that prefix's usage. */
     void countUnder(Usage prefix) {
-        for (Map.Entry<String, List<StoredEntry>> named :
+        for (Map.Entry<String, List<StoredEntry>> group :
                 byName.tailMap(prefix.name(), true).entrySet()) {
-            if (!named.getKey().startsWith(prefix.name())) {
+            if (!group.getKey().startsWith(prefix.name())) {
                 return;
             }
-            for (StoredEntry entry : named.getValue()) {
+            for (StoredEntry entry : group.getValue()) {
                 if (entry.kind() != StoredEntry.Kind.RESERVATION) {
                     prefix.add(entry.kind().resource(), 1);
                 }

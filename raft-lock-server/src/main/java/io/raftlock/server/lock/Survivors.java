@@ -12,14 +12,15 @@ import java.util.Map;
  * deadline keeps its remaining time, because the age of the backup is unknown.
  */
 public final class Survivors {
-    private final Snapshot copy;
+    private final Snapshot backup;
 
-    public Survivors(Snapshot copy) {
-        this.copy = copy;
+    public Survivors(Snapshot backup) {
+        this.backup = backup;
     }
 
+    /** Returns the permit counts of resized semaphores. */
     public List<SemaphoreLimit> limits() {
-        return copy.limits().stream()
+        return backup.limits().stream()
                 .map(
                         limit ->
                                 new SemaphoreLimit(
@@ -34,7 +35,7 @@ public final class Survivors {
      * Returns the latches, except those that an older format stored merely because they were read.
      */
     public List<LatchRecord> latches() {
-        return copy.latches().stream()
+        return backup.latches().stream()
                 .filter(latch -> latch.remaining() < latch.count())
                 .map(
                         latch ->
@@ -54,27 +55,30 @@ public final class Survivors {
      */
     public List<LockRecord> reservations(long epochBase) {
         long token = Epoch.tokenOfRestoredReservation(epochBase);
-        Access access = new Access(copy.users());
+        Access access = new Access(backup.users());
         Map<SessionId, String> clients = new LinkedHashMap<>();
-        for (SessionRecord session : copy.sessions()) {
+        for (SessionRecord session : backup.sessions()) {
             clients.put(session.id(), access.clientName(session.user(), session.metadata()));
         }
         List<LockRecord> reservations = new ArrayList<>();
-        for (LockRecord lock : copy.locks()) {
+        for (LockRecord lock : backup.locks()) {
             for (Grant hold : lock.holds()) {
-                Grant kept =
+                Grant reservation =
                         hold.withoutSession(
-                                copy.clockMillis(), clients.get(hold.claim().session()));
-                if (kept != null) {
+                                backup.clockMillis(), clients.get(hold.claim().session()));
+                if (reservation != null) {
                     reservations.add(
-                            new LockRecord(lock.name(), restarted(kept, token), List.of()));
+                            new LockRecord(
+                                    lock.name(),
+                                    restoredReservation(reservation, token),
+                                    List.of()));
                 }
             }
         }
         return reservations;
     }
 
-    private Grant restarted(Grant reservation, long token) {
+    private Grant restoredReservation(Grant reservation, long token) {
         Handover handover = reservation.handover();
         return new Grant(
                 reservation.claim(),
@@ -92,6 +96,6 @@ public final class Survivors {
     }
 
     private long remainingMillis(long deadlineMillis) {
-        return deadlineMillis == 0 ? 0 : Math.max(1, deadlineMillis - copy.clockMillis());
+        return deadlineMillis == 0 ? 0 : Math.max(1, deadlineMillis - backup.clockMillis());
     }
 }

@@ -2,7 +2,9 @@ package io.raftlock.server.lock;
 
 import java.util.LinkedHashMap;
 
-/** How much of a bounded table each client has taken, so that no client can take all of it. */
+/**
+ * Tracks how much of a bounded table each client has taken, so that no client can take all of it.
+ */
 final class TableShares {
     /** A table is nearly full once its free space is at most its capacity divided by this. */
     private static final int RESERVE_DIVISOR = 10;
@@ -22,11 +24,12 @@ final class TableShares {
     }
 
     /**
-     * Whether the client may add an entry. In a nearly full table, it must have fewer entries than
-     * there are free slots.
+     * Whether the client may add an entry. In a nearly full table, the client must have fewer
+     * entries than there are free slots.
      */
     boolean hasRoomFor(String client) {
-        int room = capacity - total;
-        return room > capacity / RESERVE_DIVISOR || byClient.getOrDefault(client, 0) < room;
+        int freeSlots = capacity - total;
+        return freeSlots > capacity / RESERVE_DIVISOR
+                || byClient.getOrDefault(client, 0) < freeSlots;
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
  * A user and its rights.
  *
  * @param id the position of the command that set the secret. Sessions refer to their user by this
- *     id, so none outlives the secret with which it was opened
+ *     id, so no session outlives the secret with which it was opened
  * @param secretHash empty for a user who authenticates with a certificate
  * @param rights the rights in the order in which they were granted
  */
@@ -47,7 +47,7 @@ public record User(long id, String name, String secretHash, List<Right> rights) 
         return !isAnyone() && may(Right.Action.ADMINISTER, "");
     }
 
-    User with(List<Right> others) {
-        return new User(id, name, secretHash, others);
+    User with(List<Right> newRights) {
+        return new User(id, name, secretHash, newRights);
     }
 }

@@ -38,8 +38,8 @@ final class WaitWalk {
         /** The owner's requests, and all later requests of the same session. */
         SESSION,
         /**
-         * Like {@link #SESSION}; for a key, all requests that its user makes through the Redis
-         * port.
+         * Like {@link #SESSION}; for a Redis key, all requests that its user makes through the
+         * Redis port.
          */
         CLIENT
     }
@@ -49,13 +49,15 @@ final class WaitWalk {
     private final WorkBudget.Search search;
     private final Scope scope;
     private final ArrayDeque<Iterator<Claim>> frontier = new ArrayDeque<>();
-    private final Set<LockName> seenLocks = new LinkedHashSet<>();
-    private final Set<String> seenKeyOwners = new LinkedHashSet<>();
+    private final Set<LockName> visitedLocks = new LinkedHashSet<>();
+    private final Set<String> visitedKeyOwners = new LinkedHashSet<>();
     private final ArrayDeque<String> unfollowedKeyOwners = new ArrayDeque<>();
-    private final TreeSet<Claim> seenWaits = new TreeSet<>(Claim.ORDER);
+    private final TreeSet<Claim> visitedWaits = new TreeSet<>(Claim.ORDER);
 
-    /** For each session, the request number after which all waits have been found. */
-    private final LinkedHashMap<SessionId, Long> foundAfter = new LinkedHashMap<>();
+    /**
+     * For each session, the request number after which all waits have been added to the frontier.
+     */
+    private final LinkedHashMap<SessionId, Long> queuedAfter = new LinkedHashMap<>();
 
     WaitWalk(Sessions sessions, Locks locks, WorkBudget.Search search, Scope scope) {
         this.sessions = sessions;
@@ -85,7 +87,7 @@ final class WaitWalk {
     }
 
     /** Returns whether any reachable wait or hold matches, stopping at the first match. */
-    boolean finds(Claim from, Predicate<Claim> isWait, Predicate<Grant> isHold) {
+    boolean finds(Claim from, Predicate<Claim> waitMatcher, Predicate<Grant> holdMatcher) {
         frontier.add(List.of(from).iterator());
         while (!(frontier.isEmpty() && unfollowedKeyOwners.isEmpty()) && search.step()) {
             if (frontier.isEmpty()) {
@@ -97,16 +99,17 @@ final class WaitWalk {
                 continue;
             }
             Claim wait = frontier.element().next();
-            if (seenWaits.add(wait) && (isWait.test(wait) || findsHold(wait, isHold))) {
+            if (visitedWaits.add(wait)
+                    && (waitMatcher.test(wait) || findsHold(wait, holdMatcher))) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean findsHold(Claim wait, Predicate<Grant> isHold) {
+    private boolean findsHold(Claim wait, Predicate<Grant> holdMatcher) {
         for (LockName name : wait.names()) {
-            Lock lock = search.step() && seenLocks.add(name) ? locks.find(name) : null;
+            Lock lock = search.step() && visitedLocks.add(name) ? locks.find(name) : null;
             if (lock == null || lock.kind() == LockMode.Kind.LATCH) {
                 continue;
             }
@@ -117,7 +120,7 @@ final class WaitWalk {
             Iterator<Grant> holds = lock.holdIterator();
             while (holds.hasNext() && search.step()) {
                 Grant hold = holds.next();
-                if (isHold.test(hold)) {
+                if (holdMatcher.test(hold)) {
                     return true;
                 }
                 follow(hold);
@@ -131,29 +134,29 @@ final class WaitWalk {
             followKey(hold.keyOwner());
             return;
         }
-        Claim own = sessions.blocked().waitOfHolder(hold);
-        if (own != null) {
-            frontier.addFirst(List.of(own).iterator());
+        Claim holderWait = sessions.blocked().waitOfHolder(hold);
+        if (holderWait != null) {
+            frontier.addFirst(List.of(holderWait).iterator());
         }
         Claim claim = hold.claim();
-        long known = foundAfter.getOrDefault(claim.session(), Long.MAX_VALUE);
+        long alreadyQueuedAfter = queuedAfter.getOrDefault(claim.session(), Long.MAX_VALUE);
         Session session = sessions.get(claim.session());
-        long after = session.blockedAfter(claim);
+        long blockedAfter = session.blockedAfter(claim);
         if (scope == Scope.CALLER) {
             // Filter lazily, so that a session with many waits does not use up the steps needed for
             // the set's other locks.
             frontier.add(
-                    lazily(session.waitsBetween(after, Long.MAX_VALUE))
+                    meteredStream(session.waitsBetween(blockedAfter, Long.MAX_VALUE))
                             .filter(wait -> mayDelayRelease(wait, hold))
                             .iterator());
-        } else if (scope != Scope.OWNER && after < known) {
-            foundAfter.put(claim.session(), after);
-            frontier.add(session.waitsBetween(after, known).iterator());
+        } else if (scope != Scope.OWNER && blockedAfter < alreadyQueuedAfter) {
+            queuedAfter.put(claim.session(), blockedAfter);
+            frontier.add(session.waitsBetween(blockedAfter, alreadyQueuedAfter).iterator());
         }
     }
 
     private void followKey(@Nullable String owner) {
-        if (scope == Scope.CLIENT && owner != null && seenKeyOwners.add(owner)) {
+        if (scope == Scope.CLIENT && owner != null && visitedKeyOwners.add(owner)) {
             unfollowedKeyOwners.add(owner);
         }
     }
@@ -163,7 +166,7 @@ final class WaitWalk {
      * many sessions.
      */
     private void followKeyOwner() {
-        lazily(sessions.ofRedisUser(unfollowedKeyOwners.remove()))
+        meteredStream(sessions.ofRedisUser(unfollowedKeyOwners.remove()))
                 .forEach(
                         session ->
                                 frontier.add(session.waitsBetween(0, Long.MAX_VALUE).iterator()));
@@ -173,9 +176,10 @@ final class WaitWalk {
      * Streams the elements at one search step each. The collection's own stream might count them
      * all first.
      */
-    private <T> Stream<T> lazily(Collection<T> all) {
+    private <T> Stream<T> meteredStream(Collection<T> elements) {
         return StreamSupport.stream(
-                        Spliterators.spliteratorUnknownSize(all.iterator(), Spliterator.ORDERED),
+                        Spliterators.spliteratorUnknownSize(
+                                elements.iterator(), Spliterator.ORDERED),
                         false)
                 .takeWhile(each -> search.step());
     }

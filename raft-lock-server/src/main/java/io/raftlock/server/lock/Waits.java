@@ -82,11 +82,11 @@ final class Waits {
         }
         for (Grant hold : sessions.blocked().holdsOfBlockedOwners(lock, null, budget.search())) {
             Claim wait = sessions.blocked().waitOfHolder(hold);
-            Outcome.Refused why =
+            Outcome.Refused refusal =
                     wait == null ? null : refusalForWait(sessions.get(wait.session()), wait);
-            if (wait != null && why != null) {
-                claims.refuseWaiter(wait, why);
-                wait.names().forEach(awaited -> claims.admitWaiters(at, awaited));
+            if (wait != null && refusal != null) {
+                claims.refuseWaiter(wait, refusal);
+                wait.names().forEach(awaitedName -> claims.admitWaiters(at, awaitedName));
             }
         }
     }

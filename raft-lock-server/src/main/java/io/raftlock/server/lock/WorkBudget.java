@@ -2,15 +2,16 @@ package io.raftlock.server.lock;
 
 /**
  * The work budget of the entry that is being applied. Each command gets a small share even if
- * earlier ones have exhausted it, so that one client's many claims do not delay another's hand-off.
+ * earlier ones have exhausted the budget, so that one client's many claims do not delay another's
+ * hand-off.
  */
 final class WorkBudget {
     private static final int MIN_STEPS_PER_COMMAND = 64;
 
     private final Capacity capacity;
     private final Rules rules;
-    private int changes;
-    private int steps;
+    private int remainingChanges;
+    private int remainingEntrySteps;
 
     WorkBudget(Capacity capacity, Rules rules) {
         this.capacity = capacity;
@@ -18,19 +19,19 @@ final class WorkBudget {
     }
 
     void beginEntry() {
-        changes = capacity.changesPerEntry();
-        steps = capacity.stepsPerEntry();
+        remainingChanges = capacity.changesPerEntry();
+        remainingEntrySteps = capacity.stepsPerEntry();
     }
 
     void beginCommand() {
         // Enough to expire one hold and grant one waiter.
-        changes = Math.max(changes, 2);
-        steps = Math.max(steps, MIN_STEPS_PER_COMMAND);
+        remainingChanges = Math.max(remainingChanges, 2);
+        remainingEntrySteps = Math.max(remainingEntrySteps, MIN_STEPS_PER_COMMAND);
     }
 
     /** Returns how many more claims may be granted or expired. */
     int changesLeft() {
-        return rules.boundsWorkPerEntry() ? Math.max(0, changes) : Integer.MAX_VALUE;
+        return rules.boundsWorkPerEntry() ? Math.max(0, remainingChanges) : Integer.MAX_VALUE;
     }
 
     /** Charges for a grant or expiry of the claim. Returns false if the budget is exhausted. */
@@ -45,7 +46,7 @@ final class WorkBudget {
         if (changesLeft() == 0) {
             return false;
         }
-        changes -= lockCount;
+        remainingChanges -= lockCount;
         return true;
     }
 
@@ -60,19 +61,19 @@ final class WorkBudget {
 
     /** Whether the budget still covers a search with the maximum number of steps. */
     boolean hasRoomForSearch() {
-        return steps >= capacity.stepsPerSearch();
+        return remainingEntrySteps >= capacity.stepsPerSearch();
     }
 
-    /** The steps of one search. They count against the entry too. */
+    /** The steps of one search. They count against the entry's budget too. */
     final class Search {
-        private int left;
+        private int remainingSearchSteps;
 
         private Search(int maxSteps) {
-            left = maxSteps;
+            remainingSearchSteps = maxSteps;
         }
 
         int stepsLeft() {
-            return Math.min(left, steps);
+            return Math.min(remainingSearchSteps, remainingEntrySteps);
         }
 
         /** Counts a step. Returns false if the search has to give up. */
@@ -80,8 +81,8 @@ final class WorkBudget {
             if (stepsLeft() == 0) {
                 return false;
             }
-            left--;
-            steps--;
+            remainingSearchSteps--;
+            remainingEntrySteps--;
             return true;
         }
     }

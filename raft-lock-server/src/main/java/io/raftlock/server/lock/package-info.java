@@ -4,7 +4,9 @@
  *
  * <p>A <i>claim</i> is an acquire that is queued (a <i>wait</i>) or granted (a <i>hold</i>). A
  * <i>reservation</i> is a hold without a session. A <i>set</i> is a claim for several locks at
- * once.
+ * once. A <i>cached</i> hold is one that a client keeps between uses, until the cluster
+ * <i>recalls</i> it. A <i>stamp</i> is the time that the leader writes into an entry, and the
+ * <i>cluster clock</i> is the highest stamp applied.
  *
  * <h2>Applying the log</h2>
  *
