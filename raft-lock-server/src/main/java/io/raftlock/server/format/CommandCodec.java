@@ -14,9 +14,9 @@ import java.io.IOException;
 
 /**
  * Encodes and decodes commands. A command is written as the components of its {@link
- * Command.Kind#body()}, so a new kind needs no code here. The exceptions are acquires, kinds that
- * predate a component of their record, and releases and key transactions, which are too frequent
- * for reflection.
+ * Command.Kind#body()}, so a new kind needs no code here. The exceptions are acquires, older kinds
+ * that omit components added to their record later, and releases and key transactions, which are
+ * too frequent for reflection.
  */
 final class CommandCodec {
     private CommandCodec() {}
@@ -60,7 +60,7 @@ final class CommandCodec {
                     case RELEASE -> readRelease(in);
                     case TRANSACT -> TransactCodec.read(in);
                     case OPEN_SESSION -> DISK.readFirst(in, Command.OpenSession.class, 3);
-                    case OPEN_SESSION_OF_USER -> readOpenOfUser(in);
+                    case OPEN_SESSION_OF_USER -> readOpenSessionOfUser(in);
                     case FORCE_RELEASE -> DISK.readFirst(in, Command.ForceRelease.class, 4);
                     case SET_KEY_LIMITS ->
                             new Command.SetKeyLimits(DISK.readFirst(in, KeyLimits.class, 2));
@@ -88,7 +88,7 @@ final class CommandCodec {
         return new Command.Attributed(user, reason, read(code, in));
     }
 
-    private static Command readOpenOfUser(FieldReader in) throws IOException {
+    private static Command readOpenSessionOfUser(FieldReader in) throws IOException {
         long user = in.readLong();
         Command.OpenSession open = DISK.readFirst(in, Command.OpenSession.class, 3);
         return new Command.OpenSession(open.secret(), open.ttlMillis(), open.metadata(), user);
@@ -172,6 +172,7 @@ final class CommandCodec {
                 secret);
     }
 
+    /** Writes the fields that all numbered requests have in common. */
     static void writeNumbered(FieldWriter out, Request.Numbered request) throws IOException {
         out.writeLong(request.session().value());
         out.writeLong(request.number());

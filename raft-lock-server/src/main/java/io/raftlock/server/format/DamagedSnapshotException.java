@@ -2,11 +2,11 @@ package io.raftlock.server.format;
 
 /** Thrown when a snapshot is truncated, corrupt or unreadable. */
 public final class DamagedSnapshotException extends Exception {
-    DamagedSnapshotException(String what) {
-        super(what);
+    DamagedSnapshotException(String message) {
+        super(message);
     }
 
-    DamagedSnapshotException(String what, Throwable cause) {
-        super(what, cause);
+    DamagedSnapshotException(String message, Throwable cause) {
+        super(message, cause);
     }
 }

@@ -24,7 +24,7 @@ import java.util.Map;
 final class DiskCodec extends RecordCodec<FieldReader, FieldWriter, IOException> {
     static final DiskCodec DISK = new DiskCodec();
 
-    private static final int MAX_LIST = 255;
+    private static final int MAX_LIST_SIZE = 255;
 
     private DiskCodec() {
         define(boolean.class, FieldReader::readBoolean, FieldWriter::writeBoolean);
@@ -73,15 +73,17 @@ final class DiskCodec extends RecordCodec<FieldReader, FieldWriter, IOException>
 
     @Override
     protected void writeSize(FieldWriter out, int size) throws IOException {
-        if (size > MAX_LIST) {
+        if (size > MAX_LIST_SIZE) {
             throw new IllegalArgumentException("list of " + size + " values");
         }
         out.writeByte(size);
     }
 
     @Override
-    protected IOException invalid(String why, @Nullable Throwable cause) {
-        return cause == null ? new UnreadableException(why) : new UnreadableException(why, cause);
+    protected IOException invalid(String message, @Nullable Throwable cause) {
+        return cause == null
+                ? new UnreadableException(message)
+                : new UnreadableException(message, cause);
     }
 
     private void writeQuota(FieldWriter out, Quota quota) throws IOException {

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes log entries: format, stamp, count, then each command with its code and
- * length.
+ * Encodes and decodes log entries: format, cluster time, number of commands, then each command with
+ * its code and length.
  *
  * <p>Decoding accepts any input and gives the same result on every node. An unreadable command
  * becomes {@link Command.Malformed} without affecting its neighbours; an unreadable entry becomes
@@ -89,17 +89,17 @@ public final class EntryCodec {
     /**
      * Reads an entry. Does not change the buffer's position.
      *
-     * @param newest the newest format that may be read
+     * @param newestFormat the newest format that may be read
      * @throws FutureFormatException if the entry has a later format
      */
-    public static Entry decode(ByteBuffer bytes, int newest) {
+    public static Entry decode(ByteBuffer bytes, int newestFormat) {
         ByteBuffer in = bytes.slice();
         if (!in.hasRemaining()) {
             return MALFORMED;
         }
         int format = Byte.toUnsignedInt(in.get(0));
-        if (format > newest) {
-            throw new FutureFormatException("an entry of the log", format, newest);
+        if (format > newestFormat) {
+            throw new FutureFormatException("an entry of the log", format, newestFormat);
         }
         if (format < Snapshot.FIRST_FORMAT || in.remaining() < HEADER_BYTES) {
             return MALFORMED;
@@ -110,13 +110,13 @@ public final class EntryCodec {
         if (stampMillis < 0 || count > LogPosition.MAX_BATCH) {
             return MALFORMED;
         }
-        return decodeCommands(in, new Versions(format, newest), stampMillis, count);
+        return decodeCommands(in, new FormatLimits(format, newestFormat), stampMillis, count);
     }
 
-    private record Versions(int ofEntry, int newest) {}
+    private record FormatLimits(int entryFormat, int newestFormat) {}
 
     private static Entry decodeCommands(
-            ByteBuffer in, Versions versions, long stampMillis, int count) {
+            ByteBuffer in, FormatLimits limits, long stampMillis, int count) {
         List<Command> commands = new ArrayList<>(count);
         for (int slot = 0; slot < count; slot++) {
             if (in.remaining() < COMMAND_HEADER_BYTES) {
@@ -127,29 +127,29 @@ public final class EntryCodec {
             if (in.remaining() < length) {
                 return MALFORMED;
             }
-            commands.add(decodeCommand(versions, code, in.slice(in.position(), length)));
+            commands.add(decodeCommand(limits, code, in.slice(in.position(), length)));
             in.position(in.position() + length);
         }
         return in.hasRemaining() ? MALFORMED : new Entry(stampMillis, commands);
     }
 
-    private static Command decodeCommand(Versions versions, int code, ByteBuffer body) {
+    private static Command decodeCommand(FormatLimits limits, int code, ByteBuffer body) {
         try {
             FieldReader in = new FieldReader(body);
             Command command = CommandCodec.read(code, in);
             in.checkEnd();
             // Nodes that know only the entry's format cannot read this command, and all must agree.
-            return command.requiredFormat() > versions.ofEntry()
+            return command.requiredFormat() > limits.entryFormat()
                     ? new Command.Malformed()
-                    : checkFormat(command, versions.newest());
+                    : checkFormat(command, limits.newestFormat());
         } catch (IOException unreadable) {
             return new Command.Malformed();
         }
     }
 
-    private static Command checkFormat(Command command, int newest) {
-        if (command instanceof Command.RaiseFormat raise && raise.format() > newest) {
-            throw new FutureFormatException("the log from here on", raise.format(), newest);
+    private static Command checkFormat(Command command, int newestFormat) {
+        if (command instanceof Command.RaiseFormat raise && raise.format() > newestFormat) {
+            throw new FutureFormatException("the log from here on", raise.format(), newestFormat);
         }
         return command;
     }

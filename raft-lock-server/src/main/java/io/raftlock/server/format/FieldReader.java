@@ -26,7 +26,8 @@ final class FieldReader {
     private final CRC32C crc = new CRC32C();
 
     /**
-     * The bytes from here to the buffer's position have been read, but are not in the checksum yet.
+     * The bytes from this offset to the buffer's position have been read, but are not in the
+     * checksum yet.
      */
     private int checksumOffset;
 
@@ -153,8 +154,8 @@ final class FieldReader {
         updateChecksum();
         buffer.compact();
         checksumOffset = 0;
-        int read = in.readNBytes(buffer.array(), buffer.position(), buffer.remaining());
-        buffer.position(buffer.position() + read).flip();
+        int bytesRead = in.readNBytes(buffer.array(), buffer.position(), buffer.remaining());
+        buffer.position(buffer.position() + bytesRead).flip();
         if (buffer.remaining() < bytes) {
             throw new UnreadableException("the bytes end too early");
         }

@@ -5,9 +5,9 @@ package io.raftlock.server.format;
  * skipped, so the node has to stop.
  */
 public final class FutureFormatException extends RuntimeException {
-    FutureFormatException(String what, int found, int known) {
+    FutureFormatException(String subject, int actualFormat, int newestFormat) {
         super(
                 "%s has format %d, but this version supports formats up to %d: run a newer version"
-                        .formatted(what, found, known));
+                        .formatted(subject, actualFormat, newestFormat));
     }
 }

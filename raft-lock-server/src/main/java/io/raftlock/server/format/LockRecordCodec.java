@@ -46,31 +46,34 @@ final class LockRecordCodec {
     }
 
     /** A set, and the number of records still to come that contain it. */
-    private record OpenSet(Claim claim, int recordsLeft) {}
+    private record PendingSet(Claim claim, int recordsLeft) {}
 
     private final int format;
-    private final Map<Key, OpenSet> sets = new HashMap<>();
+    private final Map<Key, PendingSet> pendingSets = new HashMap<>();
 
     LockRecordCodec(int format) {
         this.format = format;
     }
 
-    private boolean has(int feature) {
-        return format >= feature;
+    private boolean isAtLeast(int minFormat) {
+        return format >= minFormat;
     }
 
-    /** Counts an occurrence of a set, and returns the claim from its first record, or null. */
+    /**
+     * Counts an occurrence of a lock set, and returns the claim from its first record; null if no
+     * earlier record contains the set.
+     */
     private @Nullable Claim takeKnown(Key key) {
-        OpenSet known = sets.remove(key);
+        PendingSet known = pendingSets.remove(key);
         if (known != null && known.recordsLeft() > 1) {
-            sets.put(key, new OpenSet(known.claim(), known.recordsLeft() - 1));
+            pendingSets.put(key, new PendingSet(known.claim(), known.recordsLeft() - 1));
         }
         return known == null ? null : known.claim();
     }
 
     /**
-     * Counts an occurrence of a claim, and returns the earlier instance if it is a known set, or
-     * null.
+     * Counts an occurrence of a claim, and returns the earlier instance if the claim is a lock set
+     * from an earlier record; otherwise null.
      */
     private @Nullable Claim takeKnown(Claim claim) {
         if (!claim.lock().isSet()) {
@@ -79,7 +82,7 @@ final class LockRecordCodec {
         Key key = new Key(claim.session(), claim.number());
         Claim known = takeKnown(key);
         if (known == null) {
-            sets.put(key, new OpenSet(claim, claim.lock().terms().others().size()));
+            pendingSets.put(key, new PendingSet(claim, claim.lock().terms().others().size()));
         }
         return known;
     }
@@ -88,7 +91,7 @@ final class LockRecordCodec {
 
     void write(FieldWriter out, LockRecord lock) throws IOException {
         out.writeName(lock.name());
-        if (has(Snapshot.KINDS_FORMAT)) {
+        if (isAtLeast(Snapshot.KINDS_FORMAT)) {
             out.writeInt(lock.holds().size());
         } else {
             Invariant.check(lock.holds().size() == 1, "shared holds come with later formats");
@@ -100,7 +103,7 @@ final class LockRecordCodec {
         for (Claim waiter : lock.waiters()) {
             writeClaim(out, lock.name(), waiter);
         }
-        if (has(Snapshot.LIFETIMES_FORMAT) && lock.mode().kind() == LockMode.Kind.SEMAPHORE) {
+        if (isAtLeast(Snapshot.LIFETIMES_FORMAT) && lock.mode().kind() == LockMode.Kind.SEMAPHORE) {
             out.writeInt(lock.inheritedLimit());
         }
     }
@@ -108,7 +111,7 @@ final class LockRecordCodec {
     private void writeHold(FieldWriter out, LockName lock, Grant hold) throws IOException {
         writeClaim(out, lock, hold.claim());
         out.writeLong(hold.token());
-        if (has(Snapshot.KINDS_FORMAT)) {
+        if (isAtLeast(Snapshot.KINDS_FORMAT)) {
             out.writeLong(hold.sinceMillis());
         } else {
             Invariant.check(hold.sinceMillis() == 0, "times of grants come with later formats");
@@ -118,7 +121,7 @@ final class LockRecordCodec {
             out.writeLong(hold.spare().first());
             out.writeInt(hold.spare().count());
         }
-        if (has(Snapshot.LIFETIMES_FORMAT)) {
+        if (isAtLeast(Snapshot.LIFETIMES_FORMAT)) {
             writeHandover(out, lock, hold.handover());
         } else {
             Invariant.check(hold.handover() == null, "handovers come with later formats");
@@ -150,12 +153,12 @@ final class LockRecordCodec {
         LockRequest request = claim.lock();
         Invariant.check(request.names().contains(lock), "a claim is for its lock");
         Invariant.check(
-                has(Snapshot.RECALLS_FORMAT) || !request.terms().hasCaching(),
+                isAtLeast(Snapshot.RECALLS_FORMAT) || !request.terms().hasCaching(),
                 "cached locks come with later formats");
-        boolean isKnown = has(Snapshot.LIFETIMES_FORMAT) && takeKnown(claim) != null;
+        boolean isKnown = isAtLeast(Snapshot.LIFETIMES_FORMAT) && takeKnown(claim) != null;
         if (isKnown) {
             out.writeByte(KNOWN_SET);
-        } else if (has(Snapshot.KINDS_FORMAT)) {
+        } else if (isAtLeast(Snapshot.KINDS_FORMAT)) {
             OptionsCodec.write(out, request, claim.extras());
             if (request.isSet()) {
                 out.writeName(request.name());
@@ -181,22 +184,23 @@ final class LockRecordCodec {
         LockName name = in.readName();
         List<Grant> holds =
                 SnapshotCodec.readList(
-                        has(Snapshot.KINDS_FORMAT) ? in.readCount() : 1,
+                        isAtLeast(Snapshot.KINDS_FORMAT) ? in.readCount() : 1,
                         () -> readHold(in, name, false));
         List<Claim> waiters = SnapshotCodec.readList(in.readCount(), () -> readClaim(in, name));
         if (holds.isEmpty() && waiters.isEmpty()) {
             throw new UnreadableException("a lock that nobody holds or waits for");
         }
-        LockRequest first = (holds.isEmpty() ? waiters.get(0) : holds.get(0).claim()).lock();
+        LockRequest firstRequest = (holds.isEmpty() ? waiters.get(0) : holds.get(0).claim()).lock();
         // Reuse the claim's instance, to avoid a second copy of each name in a set.
-        LockName shared =
-                first.names().stream()
+        LockName sharedName =
+                firstRequest.names().stream()
                         .filter(name::equals)
                         .findFirst()
                         .orElseThrow(() -> new UnreadableException("a claim for another lock"));
         boolean hasLimit =
-                has(Snapshot.LIFETIMES_FORMAT) && first.mode().kind() == LockMode.Kind.SEMAPHORE;
-        return new LockRecord(shared, holds, waiters, hasLimit ? in.readCount() : 0);
+                isAtLeast(Snapshot.LIFETIMES_FORMAT)
+                        && firstRequest.mode().kind() == LockMode.Kind.SEMAPHORE;
+        return new LockRecord(sharedName, holds, waiters, hasLimit ? in.readCount() : 0);
     }
 
     private Grant readHold(FieldReader in, LockName lock, boolean isTakenUp) throws IOException {
@@ -204,12 +208,12 @@ final class LockRecordCodec {
         return new Grant(
                 claim,
                 in.readLong(),
-                has(Snapshot.KINDS_FORMAT) ? in.readLong() : 0,
+                isAtLeast(Snapshot.KINDS_FORMAT) ? in.readLong() : 0,
                 in.readLong(),
                 claim.lock().terms().isCached()
                         ? new SpareTokens(in.readLong(), in.readCount())
                         : SpareTokens.NONE,
-                has(Snapshot.LIFETIMES_FORMAT) ? readHandover(in, lock, isTakenUp) : null);
+                isAtLeast(Snapshot.LIFETIMES_FORMAT) ? readHandover(in, lock, isTakenUp) : null);
     }
 
     private @Nullable Handover readHandover(FieldReader in, LockName lock, boolean isTakenUp)
@@ -230,8 +234,8 @@ final class LockRecordCodec {
     }
 
     private Claim readClaim(FieldReader in, LockName lock) throws IOException {
-        int flags = has(Snapshot.KINDS_FORMAT) ? in.readByte() : 0;
-        if (flags == KNOWN_SET && has(Snapshot.LIFETIMES_FORMAT)) {
+        int flags = isAtLeast(Snapshot.KINDS_FORMAT) ? in.readByte() : 0;
+        if (flags == KNOWN_SET && isAtLeast(Snapshot.LIFETIMES_FORMAT)) {
             Claim known = takeKnown(new Key(in.readSession(), in.readLong()));
             if (known == null) {
                 throw new UnreadableException("a set that no earlier lock has");

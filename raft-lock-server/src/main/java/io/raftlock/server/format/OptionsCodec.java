@@ -20,12 +20,12 @@ import java.util.List;
 final class OptionsCodec {
     private static final int MODE = 1;
     private static final int MIN_HOLD = 2;
-    private static final int OTHERS = 4;
+    private static final int OTHER_LOCKS = 4;
     private static final int UNTIMED = 8;
     private static final int CACHED = 16;
     private static final int IN_USE = 32;
     private static final int EXTRAS = 64;
-    private static final int BEFORE_CACHING = MODE | MIN_HOLD | OTHERS | UNTIMED;
+    private static final int FLAGS_BEFORE_CACHING = MODE | MIN_HOLD | OTHER_LOCKS | UNTIMED;
 
     private OptionsCodec() {}
 
@@ -40,7 +40,7 @@ final class OptionsCodec {
         out.writeByte(
                 (hasMode ? MODE : 0)
                         | (terms.minHoldMillis() == 0 ? 0 : MIN_HOLD)
-                        | (terms.others().isEmpty() ? 0 : OTHERS)
+                        | (terms.others().isEmpty() ? 0 : OTHER_LOCKS)
                         | (terms.isUntimed() ? UNTIMED : 0)
                         | (terms.isCached() ? CACHED : 0)
                         | (terms.inUse().isEmpty() ? 0 : IN_USE)
@@ -74,8 +74,9 @@ final class OptionsCodec {
         }
     }
 
+    /** Reads options, rejecting those that were added with cached locks or later. */
     static Options read(FieldReader in) throws IOException {
-        return read(in, in.readByte(), BEFORE_CACHING);
+        return read(in, in.readByte(), FLAGS_BEFORE_CACHING);
     }
 
     static Options readWithCaching(FieldReader in) throws IOException {
@@ -83,23 +84,23 @@ final class OptionsCodec {
     }
 
     /** Reads the options whose flags have already been read. */
-    static Options readWithCaching(FieldReader in, int options) throws IOException {
-        return read(in, options, BEFORE_CACHING | CACHED | IN_USE | EXTRAS);
+    static Options readWithCaching(FieldReader in, int flags) throws IOException {
+        return read(in, flags, FLAGS_BEFORE_CACHING | CACHED | IN_USE | EXTRAS);
     }
 
-    private static Options read(FieldReader in, int options, int known) throws IOException {
-        if (options > known) {
-            throw new UnreadableException("unknown options of an acquire: " + options);
+    private static Options read(FieldReader in, int flags, int supportedFlags) throws IOException {
+        if (flags > supportedFlags) {
+            throw new UnreadableException("unknown options of an acquire: " + flags);
         }
-        LockMode mode = (options & MODE) == 0 ? LockMode.MUTEX : readMode(in);
-        long minHoldMillis = (options & MIN_HOLD) == 0 ? 0 : in.readLong();
-        List<LockName> others = (options & OTHERS) == 0 ? List.of() : readNames(in);
-        List<Long> inUse = (options & IN_USE) == 0 ? List.of() : readNumbers(in);
+        LockMode mode = (flags & MODE) == 0 ? LockMode.MUTEX : readMode(in);
+        long minHoldMillis = (flags & MIN_HOLD) == 0 ? 0 : in.readLong();
+        List<LockName> others = (flags & OTHER_LOCKS) == 0 ? List.of() : readNames(in);
+        List<Long> inUse = (flags & IN_USE) == 0 ? List.of() : readNumbers(in);
         return new Options(
                 mode,
-                AcquireTerms.of(minHoldMillis, others, (options & UNTIMED) != 0)
-                        .withCaching((options & CACHED) != 0, inUse),
-                (options & EXTRAS) == 0 ? ExtraTerms.NONE : readExtras(in));
+                AcquireTerms.of(minHoldMillis, others, (flags & UNTIMED) != 0)
+                        .withCaching((flags & CACHED) != 0, inUse),
+                (flags & EXTRAS) == 0 ? ExtraTerms.NONE : readExtras(in));
     }
 
     private static ExtraTerms readExtras(FieldReader in) throws IOException {

@@ -34,7 +34,7 @@ final class OutcomeCodec {
         if (outcome instanceof Outcome.Refused refused
                 && refused.code() != ErrorCode.DEADLOCK
                 && !refused.detail().isEmpty()) {
-            // The rules before format 6 store no such answer.
+            // No format check is needed: such refusals are never stored before format 6.
             out.writeByte(REFUSED_WITH_DETAIL);
             out.writeShort(refused.code().code());
             out.writeText(refused.detail());

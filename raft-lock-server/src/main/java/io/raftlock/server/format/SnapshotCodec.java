@@ -79,13 +79,14 @@ public final class SnapshotCodec {
     /**
      * Reads a snapshot, after which the stream must end.
      *
-     * @param newest the newest format that may be read
+     * @param newestFormat the newest format that may be read
      * @throws DamagedSnapshotException if the bytes are not a complete, unchanged snapshot, or the
      *     stream fails
-     * @throws FutureFormatException if it has a later format
+     * @throws FutureFormatException if the snapshot has a later format
      */
-    public static Snapshot read(InputStream stream, int newest) throws DamagedSnapshotException {
-        return read(stream, newest, true);
+    public static Snapshot read(InputStream stream, int newestFormat)
+            throws DamagedSnapshotException {
+        return read(stream, newestFormat, true);
     }
 
     /**
@@ -94,11 +95,11 @@ public final class SnapshotCodec {
      * @throws DamagedSnapshotException as {@link #read} does
      * @throws FutureFormatException as {@link #read} does
      */
-    public static void check(InputStream stream, int newest) throws DamagedSnapshotException {
-        Snapshot unused = read(stream, newest, false);
+    public static void check(InputStream stream, int newestFormat) throws DamagedSnapshotException {
+        Snapshot unused = read(stream, newestFormat, false);
     }
 
-    private static Snapshot read(InputStream stream, int newest, boolean keepRecords)
+    private static Snapshot read(InputStream stream, int newestFormat, boolean keepRecords)
             throws DamagedSnapshotException {
         try {
             FieldReader in = new FieldReader(stream);
@@ -106,8 +107,8 @@ public final class SnapshotCodec {
                 throw new DamagedSnapshotException("it does not start like a snapshot");
             }
             int format = in.readByte();
-            if (format > newest) {
-                throw new FutureFormatException("the snapshot", format, newest);
+            if (format > newestFormat) {
+                throw new FutureFormatException("the snapshot", format, newestFormat);
             }
             Snapshot snapshot = readBody(in, format, keepRecords);
             in.checkChecksum();
@@ -133,16 +134,16 @@ public final class SnapshotCodec {
                 hasMembership(format) ? in.readLong() : 0,
                 format,
                 hasMembership(format) ? DISK.read(in, Membership.class) : Membership.UNKNOWN,
-                hasKinds(format)
+                hasLockKindsAndUsers(format)
                         ? readList(in.readCount(), () -> DISK.read(in, User.class))
                         : List.of(),
                 hasRecalls(format)
                         ? readList(in.readCount(), () -> DISK.read(in, Quota.class))
                         : List.of(),
-                hasKinds(format)
+                hasLockKindsAndUsers(format)
                         ? readList(in.readCount(), () -> StoredCodec.readLimit(in, format))
                         : List.of(),
-                hasKinds(format)
+                hasLockKindsAndUsers(format)
                         ? readList(in.readCount(), () -> StoredCodec.readLatch(in, format))
                         : List.of(),
                 readList(sessionCount, () -> readSession(in, format), keepRecords),
@@ -157,7 +158,7 @@ public final class SnapshotCodec {
         Invariant.check(
                 hasRecalls(snapshot.format()) || snapshot.quotas().isEmpty(),
                 "quotas come with later formats");
-        if (hasKinds(snapshot.format())) {
+        if (hasLockKindsAndUsers(snapshot.format())) {
             out.writeInt(snapshot.users().size());
             for (User user : snapshot.users()) {
                 DISK.write(out, user);
@@ -191,7 +192,7 @@ public final class SnapshotCodec {
         DISK.write(out, session.secret());
         out.writeLong(session.ttlMillis());
         DISK.write(out, session.metadata());
-        if (hasKinds(format)) {
+        if (hasLockKindsAndUsers(format)) {
             out.writeLong(session.user());
         } else {
             Invariant.check(session.user() == User.ANYONE.id(), "users come with later formats");
@@ -245,7 +246,7 @@ public final class SnapshotCodec {
                 DISK.read(in, SessionSecret.class),
                 in.readLong(),
                 DISK.read(in, ClientMetadata.class),
-                hasKinds(format) ? in.readLong() : User.ANYONE.id(),
+                hasLockKindsAndUsers(format) ? in.readLong() : User.ANYONE.id(),
                 in.readLong(),
                 hasCheckpoints(format) ? in.readLong() : 0,
                 in.readLong(),
@@ -259,23 +260,23 @@ public final class SnapshotCodec {
         return new SessionRecord.Answer(in.readLong(), OutcomeCodec.read(in));
     }
 
-    private static boolean hasKinds(int format) {
+    private static boolean hasLockKindsAndUsers(int format) {
         return format >= Snapshot.KINDS_FORMAT;
     }
 
-    interface Read<T> {
+    interface ElementReader<T> {
         T next() throws IOException;
     }
 
-    static <T> List<T> readList(int count, Read<T> read) throws IOException {
-        return readList(count, read, true);
+    static <T> List<T> readList(int count, ElementReader<T> reader) throws IOException {
+        return readList(count, reader, true);
     }
 
-    private static <T> List<T> readList(int count, Read<T> read, boolean keepRecords)
+    private static <T> List<T> readList(int count, ElementReader<T> reader, boolean keepRecords)
             throws IOException {
         List<T> values = new ArrayList<>(keepRecords ? Math.min(count, MAX_CAPACITY) : 0);
         for (int at = 0; at < count; at++) {
-            T value = read.next();
+            T value = reader.next();
             if (keepRecords) {
                 values.add(value);
             }

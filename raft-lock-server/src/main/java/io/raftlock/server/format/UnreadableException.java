@@ -4,11 +4,11 @@ import java.io.IOException;
 
 /** Thrown when bytes cannot be decoded. */
 final class UnreadableException extends IOException {
-    UnreadableException(String what) {
-        super(what);
+    UnreadableException(String message) {
+        super(message);
     }
 
-    UnreadableException(String what, Throwable cause) {
-        super(what, cause);
+    UnreadableException(String message, Throwable cause) {
+        super(message, cause);
     }
 }
