@@ -34,11 +34,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The engine's snapshots on disk. A snapshot from the leader replaces the node's own only after it
- * has been verified: a damaged one would be the only one left.
+ * has been verified: otherwise the node could be left with only a damaged snapshot.
  *
  * <p>A snapshot that cannot be written is no reason to stop, as the log continues. But the engine
- * stops the node on some disk errors, and ignores others. So this class reports none of them to the
- * engine, only that the snapshot failed.
+ * stops the node on some disk errors, and ignores others. So this class hides disk errors from the
+ * engine, and reports only that the snapshot failed.
  */
 class CheckedSnapshots extends LocalSnapshotStorage {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedSnapshots.class);
@@ -55,10 +55,10 @@ class CheckedSnapshots extends LocalSnapshotStorage {
 
     private final Path draft;
 
-    private long loggedNanos = System.nanoTime() - LOG_INTERVAL.toNanos();
+    private long lastLogNanos = System.nanoTime() - LOG_INTERVAL.toNanos();
 
     /** The transfer that was started last, if any. */
-    private volatile @Nullable CheckedCopier receiving;
+    private volatile @Nullable CheckedCopier latestCopier;
 
     CheckedSnapshots(String uri, RaftOptions options) {
         super(uri, "", options);
@@ -77,7 +77,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
     @Override
     public SnapshotWriter create(boolean fromEmpty) {
         clearDraft();
-        return new ReceivedWriter(receiving);
+        return new ReceivedWriter(latestCopier);
     }
 
     /**
@@ -98,14 +98,14 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         if (!copier.init(SnapshotAddress.parseable(uri), options)) {
             return null;
         }
-        receiving = copier;
+        latestCopier = copier;
         copier.start();
         return copier;
     }
 
-    private boolean isIntact(Path received) {
+    private boolean isIntact(Path file) {
         try {
-            SnapshotFile.check(received, Formats.NEWEST);
+            SnapshotFile.check(file, Formats.NEWEST);
             return true;
         } catch (FutureFormatException newerFormat) {
             // Not damage: loading it reports which version to run.
@@ -122,10 +122,10 @@ class CheckedSnapshots extends LocalSnapshotStorage {
      */
     private void logFailure(Exception failure) {
         long now = System.nanoTime();
-        if (now - loggedNanos < LOG_INTERVAL.toNanos()) {
+        if (now - lastLogNanos < LOG_INTERVAL.toNanos()) {
             return;
         }
-        loggedNanos = now;
+        lastLogNanos = now;
         if (failure instanceof DamagedSnapshotException && DiskFault.seenOn(draft) == null) {
             LOG.error(
                     "The snapshot that the leader sent is damaged ({}): this node keeps its own"
@@ -140,7 +140,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         }
     }
 
-    /** Replaces the last snapshot when it is closed for the first time. */
+    /** A writer whose first {@code close} replaces the last snapshot with the new one. */
     private abstract class CheckedWriter extends LocalSnapshotWriter {
         private boolean isClosed;
 
@@ -205,21 +205,21 @@ class CheckedSnapshots extends LocalSnapshotStorage {
                     && super.addFile(name, meta);
         }
 
-        private boolean isAccepted(Path received) {
+        private boolean isAccepted(Path file) {
             if (copier != null && copier.isCancelled()) {
                 // The engine adds the part of the file that it has received.
                 return false;
             }
-            return isIntact(received) || failed();
+            return isIntact(file) || markFailed();
         }
 
         @Override
         public boolean sync() {
             try {
-                return super.sync() || failed();
+                return super.sync() || markFailed();
             } catch (IOException failure) {
                 logFailure(failure);
-                return failed();
+                return markFailed();
             }
         }
 
@@ -233,13 +233,14 @@ class CheckedSnapshots extends LocalSnapshotStorage {
                 super.close(keepDataOnError);
             } catch (IOException failure) {
                 logFailure(failure);
-                failed();
+                markFailed();
             }
         }
 
-        private boolean failed() {
+        /** Marks the transfer as failed, and always returns false. */
+        private boolean markFailed() {
             if (copier != null) {
-                copier.failed();
+                copier.markFailed();
             }
             return false;
         }
@@ -247,16 +248,16 @@ class CheckedSnapshots extends LocalSnapshotStorage {
 
     /** Receives a snapshot. */
     private final class CheckedCopier extends LocalSnapshotCopier {
-        private final CountDownLatch cancelled = new CountDownLatch(1);
+        private final CountDownLatch cancellation = new CountDownLatch(1);
         private volatile boolean hasFailed;
         private volatile Future<?> transfer = CompletableFuture.completedFuture(true);
 
         boolean isCancelled() {
-            return cancelled.getCount() == 0;
+            return cancellation.getCount() == 0;
         }
 
         /** Marks the received snapshot as unusable, so that it is sent again. */
-        void failed() {
+        void markFailed() {
             hasFailed = true;
             if (isOk()) {
                 setError(RaftError.EAGAIN, "this node could not install the snapshot");
@@ -269,8 +270,8 @@ class CheckedSnapshots extends LocalSnapshotStorage {
          */
         @Override
         public void setError(RaftError error, String format, Object... arguments) {
-            RaftError reported = error == RaftError.EIO ? RaftError.EAGAIN : error;
-            super.setError(isCancelled() ? RaftError.ECANCELED : reported, format, arguments);
+            RaftError nonFatalError = error == RaftError.EIO ? RaftError.EAGAIN : error;
+            super.setError(isCancelled() ? RaftError.ECANCELED : nonFatalError, format, arguments);
         }
 
         /**
@@ -291,9 +292,10 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         }
 
         /**
-         * Starts the transfer, and hides its future from the engine. If the engine could cancel
-         * that, it would begin the next snapshot while this thread still writes or deletes the
-         * draft directory, which all snapshots share. Cancelling the download ends the thread too.
+         * Starts the transfer, and hides its future from the engine. If the engine could cancel the
+         * future, it would begin the next snapshot while the transfer thread still writes or
+         * deletes the draft directory, which all snapshots share. Cancelling the download ends the
+         * thread too.
          */
         @Override
         public void start() {
@@ -310,16 +312,16 @@ class CheckedSnapshots extends LocalSnapshotStorage {
             } catch (ExecutionException failure) {
                 // If this threw, the engine would wait for the transfer forever.
                 logFailure(failure);
-                failed();
+                markFailed();
             }
             if (hasFailed) {
-                cancelled.await(PAUSE_AFTER_FAILURE.toMillis(), TimeUnit.MILLISECONDS);
+                cancellation.await(PAUSE_AFTER_FAILURE.toMillis(), TimeUnit.MILLISECONDS);
             }
         }
 
         @Override
         public void cancel() {
-            cancelled.countDown();
+            cancellation.countDown();
             super.cancel();
         }
     }

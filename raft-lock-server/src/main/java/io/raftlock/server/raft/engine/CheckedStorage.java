@@ -27,12 +27,13 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
     private final Node node;
     private final DataDirectory data;
     private final Failures failures;
-    private final Histogram syncs;
+    private final Histogram syncDurations;
     private volatile @Nullable CheckedLog log;
 
-    public CheckedStorage(Node node, DataDirectory data, Failures failures, Histogram syncs) {
+    public CheckedStorage(
+            Node node, DataDirectory data, Failures failures, Histogram syncDurations) {
         this.node = node;
-        this.syncs = syncs;
+        this.syncDurations = syncDurations;
         this.data = data;
         this.failures = failures;
     }
@@ -42,20 +43,21 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
      * thread.
      */
     public long syncedIndex() {
-        CheckedLog written = log;
-        return written == null ? 0 : written.syncedIndex();
+        CheckedLog currentLog = log;
+        return currentLog == null ? 0 : currentLog.syncedIndex();
     }
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-        CheckedLog checked = new CheckedLog(Path.of(uri), failures, syncs);
-        log = checked;
-        return checked;
+        CheckedLog newLog = new CheckedLog(Path.of(uri), failures, syncDurations);
+        log = newLog;
+        return newLog;
     }
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        return new VoteStorage(Path.of(uri), this::hasRun, failures, new ElectionBackoff(node));
+        return new VoteStorage(
+                Path.of(uri), this::hasLogOrSnapshot, failures, new ElectionBackoff(node));
     }
 
     @Override
@@ -86,9 +88,9 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
     }
 
     /** Whether the log has all entries after the snapshot. */
-    private boolean hasAllEntriesAfter(long snapshot) {
-        CheckedLog opened = log;
-        return opened == null || opened.getFirstLogIndex() <= snapshot + 1;
+    private boolean hasAllEntriesAfter(long snapshotIndex) {
+        CheckedLog openLog = log;
+        return openLog == null || openLog.getFirstLogIndex() <= snapshotIndex + 1;
     }
 
     private boolean refuseSnapshot(String uri) {
@@ -99,12 +101,12 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
     }
 
     /** Records the reason, which the engine omits when it stops. */
-    private void recordFailure(String what) {
-        failures.note(what, new IllegalStateException(what));
+    private void recordFailure(String message) {
+        failures.note(message, new IllegalStateException(message));
     }
 
-    private boolean hasRun() {
-        CheckedLog opened = log;
-        return (opened != null && opened.getLastLogIndex() > 0) || data.hasSnapshot();
+    private boolean hasLogOrSnapshot() {
+        CheckedLog openLog = log;
+        return (openLog != null && openLog.getLastLogIndex() > 0) || data.hasSnapshot();
     }
 }

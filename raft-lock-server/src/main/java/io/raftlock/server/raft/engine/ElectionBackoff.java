@@ -8,9 +8,9 @@ import io.raftlock.server.raft.storage.VoteStorage;
 
 /**
  * Extends election timeouts to allow for slow disks. The candidate saves its vote, and then each
- * voter saves the term and its vote, all against a timeout that the engine keeps fixed. Here a
- * node's own saves do not count, and the timeout doubles with each term that commits nothing.
- * Guarded by the engine's write lock.
+ * voter saves the term and its vote, all against a timeout that the engine keeps fixed. This class
+ * excludes the node's own saves from the timeout, and doubles the timeout with each term that
+ * commits nothing. Guarded by the engine's write lock.
  */
 public final class ElectionBackoff implements VoteStorage.Listener {
     public static final int MAX_TIMEOUT_MILLIS = 60_000;
@@ -25,7 +25,7 @@ public final class ElectionBackoff implements VoteStorage.Listener {
 
     private final Node node;
     private long lastTerm;
-    private long lastCommitted = -1;
+    private long lastCommitIndex = -1;
     private int failedTerms;
     private long saveBeganMillis;
 
@@ -36,10 +36,11 @@ public final class ElectionBackoff implements VoteStorage.Listener {
     @Override
     public void saving(long term) {
         if (term != lastTerm) {
-            long committed =
+            long commitIndex =
                     PrivateField.of(node, "ballotBox").then("lastCommittedIndex").getLong();
-            failedTerms = committed == lastCommitted ? Math.min(failedTerms + 1, MAX_DOUBLINGS) : 0;
-            lastCommitted = committed;
+            failedTerms =
+                    commitIndex == lastCommitIndex ? Math.min(failedTerms + 1, MAX_DOUBLINGS) : 0;
+            lastCommitIndex = commitIndex;
             lastTerm = term;
         }
         saveBeganMillis = Utils.monotonicMs();

@@ -14,8 +14,8 @@ public interface ElectionControl {
     boolean hasLeader();
 
     /**
-     * Ends the election timeout if this node follows that leader, and returns whether it does. The
-     * node grants pre-votes from then on, until it hears from a leader or votes.
+     * Expires the election timeout and returns true if this node follows {@code leader}. The node
+     * grants pre-votes from then on, until it hears from a leader or votes.
      */
     boolean expireLeader(PeerId leader);
 

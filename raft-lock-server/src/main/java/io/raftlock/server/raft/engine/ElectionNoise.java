@@ -4,22 +4,26 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Recognises the warnings that the engine logs in every election: the node itself logs who leads. A
- * warning that a member is unreachable is noise only for as long as an election takes. After that
- * it explains why there is no leader, and is logged once a minute. Thread-safe.
+ * Recognises the warnings that the engine logs in every election. They are noise, since the node
+ * itself logs who leads. A warning that a member is unreachable is noise only for as long as an
+ * election takes. Later, the warning explains why there is no leader, and is logged once a minute.
+ * Thread-safe.
  */
 public final class ElectionNoise {
-    private static final String ENGINE = "com.alipay.sofa.jraft.";
+    private static final String ENGINE_LOGGER_PREFIX = "com.alipay.sofa.jraft.";
 
     /** Elections end within this time, unless there is no majority. */
     private static final long ELECTION_MILLIS = 10_000;
 
-    /** A warning that comes later than this after the last one belongs to another election. */
+    /** Warnings further apart than this belong to different elections. */
     private static final long GAP_MILLIS = 5_000;
 
     private static final long REPEAT_MILLIS = 60_000;
 
-    /** Late answers, and entries from a leader that does not know yet where a node's log ends. */
+    /**
+     * Routine warnings: late responses, and entries from a leader that does not know yet where a
+     * node's log ends.
+     */
     static final List<String> ORDINARY =
             List.of(
                     "received invalid PreVoteResponse",
@@ -38,40 +42,41 @@ public final class ElectionNoise {
     static final String TERM_NOT_BEGUN = "Fail to run ConfigurationChangeDone";
     static final String STEPPED_DOWN = "Leader stepped down";
 
-    private long firstMillis;
-    private long lastMillis = Long.MIN_VALUE / 2;
-    private long loggedMillis = Long.MIN_VALUE / 2;
+    private long firstWarningMillis;
+    private long lastWarningMillis = Long.MIN_VALUE / 2;
+    private long lastLogMillis = Long.MIN_VALUE / 2;
 
     /**
      * Returns whether a warning or error is noise.
      *
      * @param message the message template, with placeholders
-     * @param formatted returns the message with its arguments
+     * @param formattedMessage returns the message with its arguments
      * @param nowMillis the current time, from the same clock on every call
      */
     public synchronized boolean contains(
-            String logger, String message, Supplier<String> formatted, long nowMillis) {
-        return logger.startsWith(ENGINE)
+            String logger, String message, Supplier<String> formattedMessage, long nowMillis) {
+        return logger.startsWith(ENGINE_LOGGER_PREFIX)
                 && (contains(message, ORDINARY)
                         || (message.startsWith(TERM_NOT_BEGUN)
-                                && formatted.get().contains(STEPPED_DOWN))
-                        || (contains(message, UNREACHABLE) && !isDue(nowMillis)));
+                                && formattedMessage.get().contains(STEPPED_DOWN))
+                        || (contains(message, UNREACHABLE) && !isWarningDue(nowMillis)));
     }
 
     private static boolean contains(String message, List<String> parts) {
         return parts.stream().anyMatch(message::contains);
     }
 
-    /** Whether members have been unreachable for so long that it must be logged. */
-    private boolean isDue(long nowMillis) {
-        if (nowMillis - lastMillis > GAP_MILLIS) {
-            firstMillis = nowMillis;
+    /** Whether members have been unreachable for so long that a warning must be logged. */
+    private boolean isWarningDue(long nowMillis) {
+        if (nowMillis - lastWarningMillis > GAP_MILLIS) {
+            firstWarningMillis = nowMillis;
         }
-        lastMillis = nowMillis;
-        if (nowMillis - firstMillis < ELECTION_MILLIS || nowMillis - loggedMillis < REPEAT_MILLIS) {
+        lastWarningMillis = nowMillis;
+        if (nowMillis - firstWarningMillis < ELECTION_MILLIS
+                || nowMillis - lastLogMillis < REPEAT_MILLIS) {
             return false;
         }
-        loggedMillis = nowMillis;
+        lastLogMillis = nowMillis;
         return true;
     }
 }

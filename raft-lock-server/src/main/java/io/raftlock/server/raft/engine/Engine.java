@@ -39,8 +39,9 @@ public final class Engine {
     private static final long WRITE_BUFFER_BYTES = 16L << 20;
 
     /**
-     * Limit for all SST files of this JVM together. Written at full speed, a file of tens of MiB
-     * would delay the fsyncs of entries, also those of other nodes on the same disk.
+     * The write rate limit for all SST files of this JVM together. Written at full speed, a file of
+     * tens of MiB would delay the fsyncs of entries, including those of other nodes on the same
+     * disk.
      */
     private static final long TABLE_BYTES_PER_SECOND = 64L << 20;
 
@@ -148,12 +149,14 @@ public final class Engine {
         return pool(RPC_THREADS, new LinkedBlockingQueue<>(RPC_QUEUE), "raft-rpc");
     }
 
-    /** Returns a new thread that writes a node's snapshots, one at a time. */
+    /** Returns a new executor that writes a node's snapshots, one at a time. */
     public static ThreadPoolExecutor snapshots() {
         return pool(1, new LinkedBlockingQueue<>(), "raft-snapshot");
     }
 
-    /** Returns a new thread for a node's early elections. Its shutdown drops those not yet due. */
+    /**
+     * Returns a new single-thread executor for election tasks. Shutdown drops tasks not yet due.
+     */
     public static ScheduledExecutorService elections() {
         ScheduledThreadPoolExecutor thread =
                 new ScheduledThreadPoolExecutor(1, daemons("raft-election"));
@@ -161,7 +164,7 @@ public final class Engine {
         return thread;
     }
 
-    /** Returns a new thread that watches a node's progress. */
+    /** Returns a new single-thread executor for a node's stall detection. */
     public static ScheduledExecutorService progress() {
         return new ScheduledThreadPoolExecutor(1, daemons("raft-progress"));
     }

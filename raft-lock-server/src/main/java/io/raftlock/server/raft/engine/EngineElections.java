@@ -62,7 +62,7 @@ public final class EngineElections implements ElectionControl {
 
     @Override
     public long term() {
-        return locked(() -> term.getLong(node));
+        return withWriteLock(() -> term.getLong(node));
     }
 
     @Override
@@ -72,21 +72,22 @@ public final class EngineElections implements ElectionControl {
 
     @Override
     public boolean hasLeader() {
-        return locked(
+        return withWriteLock(
                 () ->
                         node.getLeaderId() != null
                                 && (node.getNodeState() != State.STATE_FOLLOWER
-                                        || lastLeaderTimestamp.getLong(node) > expiredMillis()));
+                                        || lastLeaderTimestamp.getLong(node)
+                                                > expiryCutoffMillis()));
     }
 
     @Override
     public boolean expireLeader(PeerId leader) {
-        return locked(() -> leader.equals(node.getLeaderId()) && expire());
+        return withWriteLock(() -> leader.equals(node.getLeaderId()) && expireIfFollower());
     }
 
     @Override
     public long timeoutLeftMillis() {
-        return call(() -> lastLeaderTimestamp.getLong(node)) - expiredMillis();
+        return call(() -> lastLeaderTimestamp.getLong(node)) - expiryCutoffMillis();
     }
 
     @Override
@@ -96,13 +97,13 @@ public final class EngineElections implements ElectionControl {
 
     @Override
     public void abandonVote() {
-        boolean isFollower = locked(() -> node.getLeaderId() == null && expire());
+        boolean isFollower = withWriteLock(() -> node.getLeaderId() == null && expireIfFollower());
         call(() -> (isFollower ? handleElectionTimeout : handleVoteTimeout).invoke(node));
     }
 
     /** Returns how many entries of its log the node has not applied; 0 unless it leads. */
     public long unappliedEntries() {
-        return locked(
+        return withWriteLock(
                 () ->
                         node.getNodeState() == State.STATE_LEADER
                                 ? node.getLastLogIndex() - node.getLastAppliedLogIndex()
@@ -110,21 +111,22 @@ public final class EngineElections implements ElectionControl {
     }
 
     /**
-     * Steps down and names a successor, if the node leads that term and a majority has its whole
-     * log. The engine refuses a regular transfer until the term's first entry is applied.
+     * Steps down and names a successor, if the node is the leader in {@code leaderTerm} and a
+     * majority has its whole log. The engine refuses a regular transfer until the term's first
+     * entry is applied.
      *
      * @return whether it has stepped down
      */
-    public boolean resignIfReplicated(long ledTerm) {
-        return locked(
+    public boolean resignIfReplicated(long leaderTerm) {
+        return withWriteLock(
                 () -> {
                     if (node.getNodeState() != State.STATE_LEADER
-                            || term.getLong(node) != ledTerm
+                            || term.getLong(node) != leaderTerm
                             || committedIndex() < node.getLastLogIndex()) {
                         return false;
                     }
-                    Status why = new Status(RaftError.ETRANSFERLEADERSHIP, "behind in applying");
-                    stepDown.invoke(node, ledTerm, true, why);
+                    Status reason = new Status(RaftError.ETRANSFERLEADERSHIP, "behind in applying");
+                    stepDown.invoke(node, leaderTerm, true, reason);
                     return true;
                 });
     }
@@ -137,16 +139,16 @@ public final class EngineElections implements ElectionControl {
         return ((BallotBox) ballotBox.get(node)).getLastCommittedIndex();
     }
 
-    private boolean expire() throws IllegalAccessException {
+    private boolean expireIfFollower() throws IllegalAccessException {
         if (node.getNodeState() != State.STATE_FOLLOWER) {
             return false;
         }
-        lastLeaderTimestamp.setLong(node, expiredMillis());
+        lastLeaderTimestamp.setLong(node, expiryCutoffMillis());
         return true;
     }
 
-    /** Returns the newest timestamp at which the election timeout is over. */
-    private long expiredMillis() {
+    /** Returns the time one election timeout ago. A leader silent since then has timed out. */
+    private long expiryCutoffMillis() {
         return Utils.monotonicMs() - node.getOptions().getElectionTimeoutMs();
     }
 
@@ -154,7 +156,7 @@ public final class EngineElections implements ElectionControl {
         T run() throws ReflectiveOperationException;
     }
 
-    private <T> T locked(Access<T> access) {
+    private <T> T withWriteLock(Access<T> access) {
         writeLock.lock();
         try {
             return call(access);

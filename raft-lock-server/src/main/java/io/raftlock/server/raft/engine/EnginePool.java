@@ -12,12 +12,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * Runs the engine's callbacks for a cluster's nodes. One task runs inline instead: the thread that
  * appends an entry also has the replicators send it, so that responses do not wait for one thread
- * per follower to wake up. The entry goes to all followers immediately; if one were served later, a
- * stall of another would delay every response.
+ * per follower to wake up. The entry goes to all followers immediately; if it were delayed for one
+ * follower, a stall of another follower would delay every response.
  *
- * <p>When the engine submits that task, it holds the node's write lock but not the log's lock, so
- * running it inline keeps the engine's lock order: node, then replicator. A replicator that finds
- * more to send submits the same task with its own lock held: then a thread of the pool runs it.
+ * <p>When the engine submits this send task, it holds the node's write lock but not the log's lock,
+ * so running it inline keeps the engine's lock order: node, then replicator. A replicator that
+ * finds more to send submits the same task with its own lock held: then a thread of the pool runs
+ * it.
  */
 final class EnginePool extends ThreadPoolExecutor {
     private static final int IDLE_SECONDS = 60;

@@ -9,20 +9,20 @@ import com.alipay.sofa.jraft.Node;
 public final class EnginePositions {
     private final CheckedStorage storage;
     private final PrivateField term;
-    private final PrivateField appended;
-    private final PrivateField committed;
-    private final PrivateField applied;
-    private final PrivateField applying;
-    private final PrivateField snapshot;
+    private final PrivateField lastLogIndex;
+    private final PrivateField commitIndex;
+    private final PrivateField appliedIndex;
+    private final PrivateField applyingIndex;
+    private final PrivateField snapshotIndex;
 
     public EnginePositions(Node node, CheckedStorage storage) {
         this.storage = storage;
         term = PrivateField.of(node, "currTerm");
-        appended = PrivateField.of(node, "logManager").then("lastLogIndex");
-        committed = PrivateField.of(node, "ballotBox").then("lastCommittedIndex");
-        applied = PrivateField.of(node, "fsmCaller").then("lastAppliedIndex");
-        applying = PrivateField.of(node, "fsmCaller").then("applyingIndex");
-        snapshot = PrivateField.of(node, "snapshotExecutor").then("lastSnapshotIndex");
+        lastLogIndex = PrivateField.of(node, "logManager").then("lastLogIndex");
+        commitIndex = PrivateField.of(node, "ballotBox").then("lastCommittedIndex");
+        appliedIndex = PrivateField.of(node, "fsmCaller").then("lastAppliedIndex");
+        applyingIndex = PrivateField.of(node, "fsmCaller").then("applyingIndex");
+        snapshotIndex = PrivateField.of(node, "snapshotExecutor").then("lastSnapshotIndex");
     }
 
     public long term() {
@@ -31,15 +31,16 @@ public final class EnginePositions {
 
     /** Returns the last index of the log, including entries that are only in memory. */
     public long appended() {
-        return appended.getLong();
+        return lastLogIndex.getLong();
     }
 
+    /** Returns the last index that is on disk, in the log or in a snapshot. */
     public long synced() {
         return storage.syncedIndex();
     }
 
     public long committed() {
-        return committed.getLong();
+        return commitIndex.getLong();
     }
 
     /**
@@ -47,11 +48,14 @@ public final class EnginePositions {
      * which waits for a whole batch.
      */
     public long applied() {
-        return Math.max(applied.getLong(), applying.getLong() - 1);
+        return Math.max(appliedIndex.getLong(), applyingIndex.getLong() - 1);
     }
 
-    /** Returns the last index of this node's snapshot. The next one truncates the log there. */
+    /**
+     * Returns the last index of this node's snapshot. The log is truncated up to this index when
+     * the next snapshot is taken.
+     */
     public long snapshot() {
-        return snapshot.getLong();
+        return snapshotIndex.getLong();
     }
 }

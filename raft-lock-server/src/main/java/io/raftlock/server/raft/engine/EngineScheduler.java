@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Schedules the engine's heartbeats, and its retries for followers that did not answer.
  *
- * <p>One thread waits until tasks are due, and hands them to other threads. The engine takes the
- * lock of a follower's replicator for them, which may be held for as long as a disk takes. If the
- * tasks ran on the one thread, the heartbeats to all other followers would wait too, and the leader
- * would consider them dead.
+ * <p>One thread waits until tasks are due, and hands them to other threads. Each task takes the
+ * lock of a follower's replicator, which may be held for as long as a disk takes. If the tasks ran
+ * on the timer thread, the heartbeats to all other followers would wait too, and the leader would
+ * consider them dead.
  *
  * @param executor runs the tasks that are due
  */

@@ -57,12 +57,12 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
 
     /**
      * A timer with one pending timeout at most, for a task that the engine repeats. The engine asks
-     * for the next timeout whenever the task has run. If it restarts the task while that runs, it
+     * for the next timeout whenever the task has run. If the engine restarts a running task, it
      * asks twice, and without this class both timeouts would repeat forever.
      */
     static final class SingleTimeout implements Timer {
         private final Timer timer;
-        private final AtomicReference<@Nullable Timeout> latest = new AtomicReference<>();
+        private final AtomicReference<@Nullable Timeout> latestTimeout = new AtomicReference<>();
 
         SingleTimeout(Timer timer) {
             this.timer = timer;
@@ -71,9 +71,9 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
         @Override
         public Timeout newTimeout(TimerTask task, long delay, TimeUnit unit) {
             Timeout next = timer.newTimeout(task, delay, unit);
-            Timeout before = latest.getAndSet(next);
-            if (before != null) {
-                before.cancel();
+            Timeout previous = latestTimeout.getAndSet(next);
+            if (previous != null) {
+                previous.cancel();
             }
             return next;
         }
@@ -88,7 +88,10 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
     record LeaderChecks(Timer timer) implements Timer {
         static final int PER_TIMEOUT = 3;
 
-        /** With less, a node whose pre-votes fail would retry too soon for another to succeed. */
+        /**
+         * With a shorter interval, a node whose pre-votes fail would retry too soon for another to
+         * succeed.
+         */
         private static final long MIN_INTERVAL_MILLIS = 250;
 
         @Override
@@ -116,9 +119,9 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
         public Timeout newTimeout(TimerTask check, long delay, TimeUnit unit) {
             long dueNanos = nanoTime.getAsLong() + unit.toNanos(delay);
             return timer.newTimeout(
-                    at -> {
+                    timeout -> {
                         if (nanoTime.getAsLong() - dueNanos < MAX_LATENESS.toNanos()) {
-                            check.run(at);
+                            check.run(timeout);
                         } else {
                             timer.newTimeout(check, delay, unit);
                         }

@@ -47,7 +47,10 @@ public final class NodeInternals {
         return node.getNodeState().name().substring(STATE_PREFIX.length());
     }
 
-    /** Whether this JVM has that node, and it leads or is transferring leadership. Never blocks. */
+    /**
+     * Whether the given node runs in this JVM, and leads or is transferring leadership. Never
+     * blocks.
+     */
     public static boolean leads(String cluster, String peerId) {
         PeerId peer = new PeerId();
         Node node = peer.parse(peerId) ? NodeManager.getInstance().get(cluster, peer) : null;
@@ -64,13 +67,13 @@ public final class NodeInternals {
      * Shuts the node down, even if it is only partly started; returns false if the deadline passed.
      */
     public static boolean shutDown(Node node, BooleanSupplier deadlinePassed) {
-        CountDownLatch down = new CountDownLatch(1);
+        CountDownLatch shutdownLatch = new CountDownLatch(1);
         try {
-            node.shutdown(status -> down.countDown());
+            node.shutdown(status -> shutdownLatch.countDown());
         } catch (RuntimeException halfStarted) {
             LOG.warn("The engine did not shut down", halfStarted);
         }
         NodeManager.getInstance().removeAddress(node.getNodeId().getPeerId().getEndpoint());
-        return Polling.until(() -> down.getCount() == 0, deadlinePassed);
+        return Polling.until(() -> shutdownLatch.getCount() == 0, deadlinePassed);
     }
 }

@@ -22,10 +22,10 @@ final class RestingTimer implements Timer {
 
     private static final int IDLE_SECONDS = 10;
 
-    private final ScheduledThreadPoolExecutor thread;
+    private final ScheduledThreadPoolExecutor executor;
 
     RestingTimer(String name) {
-        thread =
+        executor =
                 new ScheduledThreadPoolExecutor(
                         1,
                         task -> {
@@ -33,29 +33,29 @@ final class RestingTimer implements Timer {
                             daemon.setDaemon(true);
                             return daemon;
                         });
-        thread.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-        thread.allowCoreThreadTimeOut(true);
-        thread.setRemoveOnCancelPolicy(true);
+        executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        executor.allowCoreThreadTimeOut(true);
+        executor.setRemoveOnCancelPolicy(true);
     }
 
     @Override
     public Timeout newTimeout(TimerTask task, long delay, TimeUnit unit) {
-        Pending pending = new Pending(task);
-        pending.future = thread.schedule(pending, delay, unit);
-        return pending;
+        ScheduledTimeout timeout = new ScheduledTimeout(task);
+        timeout.future = executor.schedule(timeout, delay, unit);
+        return timeout;
     }
 
     @Override
     public Set<Timeout> stop() {
-        thread.shutdownNow();
+        executor.shutdownNow();
         return Set.of();
     }
 
-    private final class Pending implements Timeout, Runnable {
+    private final class ScheduledTimeout implements Timeout, Runnable {
         private final TimerTask task;
         private volatile @Nullable Future<?> future;
 
-        Pending(TimerTask task) {
+        ScheduledTimeout(TimerTask task) {
             this.task = task;
         }
 
@@ -80,20 +80,20 @@ final class RestingTimer implements Timer {
 
         @Override
         public boolean isExpired() {
-            Future<?> scheduled = future;
-            return scheduled != null && scheduled.isDone() && !scheduled.isCancelled();
+            Future<?> currentFuture = future;
+            return currentFuture != null && currentFuture.isDone() && !currentFuture.isCancelled();
         }
 
         @Override
         public boolean isCancelled() {
-            Future<?> scheduled = future;
-            return scheduled != null && scheduled.isCancelled();
+            Future<?> currentFuture = future;
+            return currentFuture != null && currentFuture.isCancelled();
         }
 
         @Override
         public boolean cancel() {
-            Future<?> scheduled = future;
-            return scheduled != null && scheduled.cancel(false);
+            Future<?> currentFuture = future;
+            return currentFuture != null && currentFuture.cancel(false);
         }
     }
 }

@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 final class RocksLibrary {
     private static final Logger LOG = LoggerFactory.getLogger(RocksLibrary.class);
 
-    /** Followed by the id of the process and a random number. */
+    /** The name prefix of a copy's directory. The process id and a random number follow. */
     private static final String PREFIX = Disks.SCRATCH_PREFIX + "rocksdb-";
 
     private static final Pattern NAME = Pattern.compile(Pattern.quote(PREFIX) + "(\\d{1,18})-.*");
@@ -61,13 +61,13 @@ final class RocksLibrary {
     }
 
     private static void loadFrom(Path directory) throws IOException {
-        Path unpacked =
+        Path unpackDirectory =
                 Files.createTempDirectory(directory, PREFIX + ProcessHandle.current().pid() + "-");
         try {
-            NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
+            NativeLibraryLoader.getInstance().loadLibrary(unpackDirectory.toString());
         } finally {
             // Once loaded, the library does not need its file.
-            if (!tryDelete(unpacked)) {
+            if (!tryDelete(unpackDirectory)) {
                 deleteLeftovers(directory);
             }
         }
