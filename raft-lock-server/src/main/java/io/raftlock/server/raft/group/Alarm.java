@@ -7,9 +7,9 @@ final class Alarm {
     private final Runnable task;
     private final Thread thread;
 
-    private volatile long atNanos;
+    private volatile long deadlineNanos;
     private volatile boolean isSet;
-    private volatile boolean ended;
+    private volatile boolean isEnded;
 
     Alarm(Runnable task, String threadName) {
         this.task = task;
@@ -25,21 +25,22 @@ final class Alarm {
      * Sets the alarm, unless it is already set to an earlier time. Any thread may call this, but
      * only one at a time.
      *
-     * @param atNanos when to run the task, by {@link System#nanoTime}
+     * @param deadlineNanos when to run the task, by {@link System#nanoTime}
      */
-    void set(long atNanos) {
-        if (!isSet || atNanos - this.atNanos < 0) {
-            this.atNanos = atNanos;
+    void set(long deadlineNanos) {
+        if (!isSet || deadlineNanos - this.deadlineNanos < 0) {
+            this.deadlineNanos = deadlineNanos;
             isSet = true;
             LockSupport.unpark(thread);
         }
     }
 
     /**
-     * Ends the thread: the task does not run after this returns. The task itself must not call it.
+     * Ends the thread: the task does not run after this returns. The task itself must not call this
+     * method.
      */
     void end() {
-        ended = true;
+        isEnded = true;
         LockSupport.unpark(thread);
         try {
             thread.join();
@@ -49,10 +50,10 @@ final class Alarm {
     }
 
     private void run() {
-        while (!ended) {
-            long left = isSet ? atNanos - System.nanoTime() : Long.MAX_VALUE;
-            if (left > 0) {
-                LockSupport.parkNanos(this, left);
+        while (!isEnded) {
+            long remainingNanos = isSet ? deadlineNanos - System.nanoTime() : Long.MAX_VALUE;
+            if (remainingNanos > 0) {
+                LockSupport.parkNanos(this, remainingNanos);
             } else {
                 // Clear the flag first, as the task may set the alarm again.
                 isSet = false;

@@ -61,13 +61,13 @@ final class ApplyAdapter extends StateMachineAdapter {
     /**
      * What the adapter needs for snapshots.
      *
-     * @param trigger decides when one is due
-     * @param request asks the engine for one, without waiting for it
-     * @param writer writes them, off the apply thread
-     * @param loaded called with the last entry of each snapshot that was loaded
+     * @param trigger decides when a snapshot is due
+     * @param request asks the engine for a snapshot, without waiting for it
+     * @param writer writes snapshots, off the apply thread
+     * @param onLoaded called with the last entry of each snapshot that was loaded
      */
     record Snapshots(
-            SnapshotTrigger trigger, Runnable request, Executor writer, Consumer<LogId> loaded) {}
+            SnapshotTrigger trigger, Runnable request, Executor writer, Consumer<LogId> onLoaded) {}
 
     /**
      * Creates the adapter.
@@ -104,12 +104,12 @@ final class ApplyAdapter extends StateMachineAdapter {
             entries.next();
         }
         listeners.notifyListeners(LogListener::batchEnded);
-        if (snapshots.trigger().isDue(state.read(ApplyAdapter::records))) {
+        if (snapshots.trigger().isDue(state.read(ApplyAdapter::recordCount))) {
             snapshots.request().run();
         }
     }
 
-    private static long records(LockStateMachine machine) {
+    private static long recordCount(LockStateMachine machine) {
         return (long) machine.sessionCount() + machine.holdCount() + machine.waiterCount();
     }
 
@@ -126,26 +126,27 @@ final class ApplyAdapter extends StateMachineAdapter {
                 Applied applied = state.apply(index, pending.entry());
                 listeners.notifyObservers(entries);
                 pending.applied(applied.outcomes());
-                applied(index, pending.entry(), applied);
+                notifyApplied(index, pending.entry(), applied);
             } else {
                 Entry entry = EntryCodec.decode(entries.getData(), newestFormat);
                 Applied applied = state.apply(index, entry);
                 listeners.notifyObservers(entries);
-                applied(index, entry, applied);
+                notifyApplied(index, entry, applied);
             }
             listeners.afterEntry(index);
-        } catch (FutureFormatException future) {
+        } catch (FutureFormatException formatError) {
             failures.report(
-                    "entry %d cannot be applied: %s".formatted(index, future.getMessage()), future);
-            throw future;
-        } catch (Throwable broken) {
+                    "entry %d cannot be applied: %s".formatted(index, formatError.getMessage()),
+                    formatError);
+            throw formatError;
+        } catch (Throwable cause) {
             // If the node went on, its state would diverge from that of the others.
-            failures.report("entry %d cannot be applied".formatted(index), broken);
-            throw broken;
+            failures.report("entry %d cannot be applied".formatted(index), cause);
+            throw cause;
         }
     }
 
-    private void applied(long index, Entry entry, Applied applied) {
+    private void notifyApplied(long index, Entry entry, Applied applied) {
         snapshots.trigger().applied(applied.outcomes().size());
         listeners.notifyListeners(listener -> listener.applied(index, entry, applied));
     }
@@ -154,9 +155,9 @@ final class ApplyAdapter extends StateMachineAdapter {
 
     @Override
     public void onLeaderStart(long term) {
-        Snapshot now = state.snapshot();
+        Snapshot currentState = state.snapshot();
         // Notify the listeners first, to set the cluster clock before it stamps the first entry.
-        listeners.notifyListeners(listener -> listener.leaderStarted(term, now));
+        listeners.notifyListeners(listener -> listener.leaderStarted(term, currentState));
         leaderHint.selfLeads(term);
         metrics.leaderKnown(term);
         proposer.leaderStarted(term);
@@ -193,11 +194,11 @@ final class ApplyAdapter extends StateMachineAdapter {
         // Whatever happens, call done exactly once, or the engine never takes a snapshot again.
         try {
             snapshots.trigger().reset();
-            Snapshot now = state.snapshot();
-            snapshots.writer().execute(() -> done.run(save(now, writer)));
+            Snapshot currentState = state.snapshot();
+            snapshots.writer().execute(() -> done.run(save(currentState, writer)));
         } catch (Throwable failure) {
             LOG.error("No snapshot could be taken", failure);
-            done.run(failed(failure));
+            done.run(recordSnapshotFailure(failure));
         }
     }
 
@@ -218,14 +219,14 @@ final class ApplyAdapter extends StateMachineAdapter {
             LOG.error(
                     "A snapshot could not be written ({}): the node continues, and retries later",
                     DiskFault.reason(Path.of(writer.getPath()), failure));
-            return failed(failure);
+            return recordSnapshotFailure(failure);
         } catch (Throwable failure) {
             LOG.error("A snapshot could not be written", failure);
-            return failed(failure);
+            return recordSnapshotFailure(failure);
         }
     }
 
-    private Status failed(Throwable failure) {
+    private Status recordSnapshotFailure(Throwable failure) {
         metrics.snapshotFailed();
         return new Status(SNAPSHOT_FAILED, String.valueOf(failure.getMessage()));
     }
@@ -240,20 +241,23 @@ final class ApplyAdapter extends StateMachineAdapter {
             Snapshot snapshot = SnapshotFile.read(file, newestFormat);
             // If the engine continued from an earlier position, entries of the snapshot would be
             // applied twice.
-            SnapshotMeta end = reader.load();
+            SnapshotMeta metadata = reader.load();
             Invariant.check(
-                    snapshot.appliedIndex() <= end.getLastIncludedIndex(),
+                    snapshot.appliedIndex() <= metadata.getLastIncludedIndex(),
                     "a snapshot ends no later than the engine says");
             state.replace(snapshot);
             snapshots
-                    .loaded()
-                    .accept(new LogId(end.getLastIncludedIndex(), end.getLastIncludedTerm()));
+                    .onLoaded()
+                    .accept(
+                            new LogId(
+                                    metadata.getLastIncludedIndex(),
+                                    metadata.getLastIncludedTerm()));
             snapshots.trigger().reset();
             metrics.snapshotLoaded(file.toFile().lastModified());
             LOG.info("Snapshot loaded at entry {}", snapshot.appliedIndex());
             return true;
-        } catch (FutureFormatException future) {
-            failures.report("%s: %s".formatted(file, future.getMessage()), future);
+        } catch (FutureFormatException formatError) {
+            failures.report("%s: %s".formatted(file, formatError.getMessage()), formatError);
         } catch (Throwable damage) {
             failures.report(
                     "the snapshot %s is damaged (%s), so the state of this node is lost: %s"

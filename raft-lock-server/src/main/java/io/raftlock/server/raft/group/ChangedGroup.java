@@ -22,7 +22,7 @@ record ChangedGroup(
         Proposer proposer,
         ReplicatedState state,
         GroupLeadership leadership,
-        Supplier<Node> running,
+        Supplier<Node> runningNode,
         Supplier<Response.ClusterView> view)
         implements MembershipChanger.Group {
     private static final Logger LOG = LoggerFactory.getLogger(ChangedGroup.class);
@@ -44,12 +44,12 @@ record ChangedGroup(
 
     @Override
     public Node node() {
-        return running.get();
+        return runningNode.get();
     }
 
     @Override
-    public void propose(long term, Command command, Consumer<Verdict> verdict) {
-        proposer.propose(term, command, verdict);
+    public void propose(long term, Command command, Consumer<Verdict> onVerdict) {
+        proposer.propose(term, command, onVerdict);
     }
 
     @Override
@@ -65,7 +65,7 @@ record ChangedGroup(
                 memberId,
                 failure ->
                         failure.ifPresent(
-                                why -> LOG.warn("Leadership was not transferred: {}", why)));
+                                reason -> LOG.warn("Leadership was not transferred: {}", reason)));
     }
 
     @Override

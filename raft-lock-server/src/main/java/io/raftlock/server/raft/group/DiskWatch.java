@@ -46,15 +46,15 @@ final class DiskWatch implements AutoCloseable {
 
     private final BooleanSupplier isLeading;
     private final BooleanSupplier transferLeadership;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final CountDownLatch closeSignal = new CountDownLatch(1);
     private final Thread thread = new Thread(this::run, "raft-disk");
 
-    private volatile DiskSpace last = DiskSpace.UNKNOWN;
+    private volatile DiskSpace lastReading = DiskSpace.UNKNOWN;
 
-    // Owned by the thread.
-    private boolean isUnknown;
+    // Owned by the watch's thread.
+    private boolean hasLastCheckFailed;
 
-    private long transferredNanos;
+    private long lastTransferNanos;
 
     /**
      * The backoff after the last transfer, or zero if none was attempted since space became low.
@@ -89,13 +89,13 @@ final class DiskWatch implements AutoCloseable {
 
     /** Returns the result of the last check. May be called from any thread. */
     DiskSpace last() {
-        return last;
+        return lastReading;
     }
 
     /** Ends the watch; returns soon even if the disk blocks the thread. */
     @Override
     public void close() {
-        closed.countDown();
+        closeSignal.countDown();
         thread.interrupt();
         try {
             thread.join(STOP_TIMEOUT.toMillis());
@@ -108,7 +108,7 @@ final class DiskWatch implements AutoCloseable {
         try {
             do {
                 check(System.nanoTime());
-            } while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+            } while (!closeSignal.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException stop) {
             LOG.debug("The disk watch has stopped");
         }
@@ -117,7 +117,7 @@ final class DiskWatch implements AutoCloseable {
     /** Checks the disk once, and transfers leadership if that is due. */
     void check(long nowNanos) {
         checkSpace();
-        if (last.isLow() && isLeading.getAsBoolean() && isDue(nowNanos)) {
+        if (lastReading.isLow() && isLeading.getAsBoolean() && isTransferDue(nowNanos)) {
             transferLeadership(nowNanos);
         }
     }
@@ -125,56 +125,59 @@ final class DiskWatch implements AutoCloseable {
     private void checkSpace() {
         try {
             checkSpace(space.bytes());
-            isUnknown = false;
+            hasLastCheckFailed = false;
         } catch (IOException | RuntimeException failure) {
-            if (!isUnknown) {
-                isUnknown = true;
+            if (!hasLastCheckFailed) {
+                hasLastCheckFailed = true;
                 LOG.warn("The free space of {} is unknown", directory, failure);
             }
-            last = new DiskSpace(DiskSpace.UNKNOWN.freeBytes(), last.isLow());
+            lastReading = new DiskSpace(DiskSpace.UNKNOWN.freeBytes(), lastReading.isLow());
         }
     }
 
-    private void checkSpace(long free) {
-        boolean wasLow = last.isLow();
+    private void checkSpace(long freeBytes) {
+        boolean wasLow = lastReading.isLow();
         // To avoid flapping, space stays low until it is 25% above the threshold.
-        boolean low = free < (wasLow ? lowBytes + lowBytes / 4 : lowBytes);
-        last = new DiskSpace(free, low);
-        if (low && !wasLow) {
+        boolean isLow = freeBytes < (wasLow ? lowBytes + lowBytes / 4 : lowBytes);
+        lastReading = new DiskSpace(freeBytes, isLow);
+        if (isLow && !wasLow) {
             pause = Duration.ZERO;
             LOG.warn(
                     "disk space is low: {} free for {}, less than {}; this node transfers"
                             + " leadership, and stops when its disk is full: make room",
-                    last.free(),
+                    lastReading.free(),
                     directory,
                     DiskSpace.mib(lowBytes));
-        } else if (wasLow && !low) {
-            LOG.info("disk space is sufficient again: {} free for {}", last.free(), directory);
+        } else if (wasLow && !isLow) {
+            LOG.info(
+                    "disk space is sufficient again: {} free for {}",
+                    lastReading.free(),
+                    directory);
         }
     }
 
-    private boolean isDue(long nowNanos) {
-        return pause.isZero() || nowNanos - transferredNanos >= pause.toNanos();
+    private boolean isTransferDue(long nowNanos) {
+        return pause.isZero() || nowNanos - lastTransferNanos >= pause.toNanos();
     }
 
     private void transferLeadership(long nowNanos) {
-        transferredNanos = nowNanos;
+        lastTransferNanos = nowNanos;
         pause = nextPause(pause);
         boolean isTransferred = transferLeadership.getAsBoolean();
-        String why = last.free() + " of disk space free";
+        String reason = lastReading.free() + " of disk space free";
         if (isTransferred) {
-            LOG.info("transferred leadership: {}", why);
+            LOG.info("transferred leadership: {}", reason);
         } else {
             LOG.warn(
                     "no other member took over leadership: {}; the next attempt is in {} s, if"
                             + " this node still leads",
-                    why,
+                    reason,
                     pause.toSeconds());
         }
     }
 
     private static Duration nextPause(Duration pause) {
-        Duration twice = pause.isZero() ? FIRST_PAUSE : pause.multipliedBy(2);
-        return twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
+        Duration doubledPause = pause.isZero() ? FIRST_PAUSE : pause.multipliedBy(2);
+        return doubledPause.compareTo(LONGEST_PAUSE) < 0 ? doubledPause : LONGEST_PAUSE;
     }
 }

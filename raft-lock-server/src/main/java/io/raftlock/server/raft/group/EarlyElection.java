@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
  * Replaces a leader whose process has ended, without waiting for the election timeout. Owned by the
  * thread of its scheduler.
  *
- * <p>The survivors notice at nearly the same moment. Each grants pre-votes at once, and requests
- * them in the order of their addresses, which avoids most split votes. A request can come before
- * the others have noticed, so it is repeated at growing intervals. After an election timeout the
- * engine's own timers take over.
+ * <p>The survivors notice at nearly the same moment. They all grant pre-votes at once, but take
+ * turns to request them, in the order of their addresses, which avoids most split votes. A request
+ * can come before the others have noticed, so it is repeated at growing intervals. After an
+ * election timeout the engine's own timers take over.
  */
 final class EarlyElection {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
@@ -33,9 +33,9 @@ final class EarlyElection {
     static final long VOTE_MILLIS = 300;
 
     /**
-     * The number of crash alarms in one term after which the leader is assumed to be alive behind a
-     * firewall. One is too few: a crashed leader's last request may be read after the alarm, and
-     * cancel it.
+     * The number of alarms (calls of {@link #crashed}) in one term after which the leader is
+     * assumed to be alive behind a firewall. One is too few: a crashed leader's last request may be
+     * read after the alarm, and cancel it.
      */
     static final int MAX_ALARMS = 3;
 
@@ -46,7 +46,7 @@ final class EarlyElection {
     private final ElectionControl engine;
     private final long timeoutMillis;
     private final Scheduler scheduler;
-    private @Nullable Campaign latest;
+    private @Nullable Campaign latestCampaign;
     private int alarms;
 
     /** A thread and its clock. */
@@ -72,9 +72,9 @@ final class EarlyElection {
     void crashed(PeerId node) {
         long term = engine.term();
         boolean isRepeated =
-                latest != null
-                        && latest.firstTerm == term
-                        && scheduler.nowMillis() - latest.startMillis < HOLD_OFF_MILLIS;
+                latestCampaign != null
+                        && latestCampaign.firstTerm == term
+                        && scheduler.nowMillis() - latestCampaign.startMillis < HOLD_OFF_MILLIS;
         alarms = isRepeated ? alarms + 1 : 1;
         if (alarms > MAX_ALARMS || !engine.expireLeader(node)) {
             return;
@@ -89,9 +89,9 @@ final class EarlyElection {
                         .sorted()
                         .toList()
                         .indexOf(self.toString());
-        latest = new Campaign(term, rank * STAGGER_MILLIS);
+        latestCampaign = new Campaign(term, rank * STAGGER_MILLIS);
         if (rank >= 0) {
-            scheduler.schedule(latest, latest.staggerMillis);
+            scheduler.schedule(latestCampaign, latestCampaign.staggerMillis);
         }
     }
 
@@ -113,13 +113,13 @@ final class EarlyElection {
 
         @Override
         public void run() {
-            if (latest != this || scheduler.nowMillis() - startMillis >= timeoutMillis) {
+            if (latestCampaign != this || scheduler.nowMillis() - startMillis >= timeoutMillis) {
                 return;
             }
-            long current = engine.term();
-            if (current != term) {
+            long currentTerm = engine.term();
+            if (currentTerm != term) {
                 // A vote is under way, which another pre-vote would disturb.
-                term = current;
+                term = currentTerm;
                 isVoting = true;
                 scheduler.schedule(this, voteMillis + staggerMillis);
                 voteMillis *= 2;

@@ -7,8 +7,8 @@ import io.raftlock.server.raft.engine.ElectionControl;
 import java.util.List;
 
 /**
- * Starts a pre-vote as soon as the election timeout is over; the engine only polls for that. Owned
- * by the thread of its scheduler.
+ * Starts a pre-vote as soon as the election timeout is over; the engine itself checks the timeout
+ * only periodically. Owned by the thread of its scheduler.
  *
  * <p>All followers time out at nearly the same moment. To avoid split votes, they take turns in the
  * order of their addresses. The turns repeat for a third of the timeout, because a voter that got a
@@ -39,11 +39,11 @@ final class ElectionTimer {
     }
 
     private void check() {
-        long leftMillis = engine.timeoutLeftMillis();
-        if (leftMillis > 0) {
+        long remainingMillis = engine.timeoutLeftMillis();
+        if (remainingMillis > 0) {
             // A heartbeat can shorten a timeout that the election backoff has extended.
-            scheduler.schedule(this::check, Math.min(leftMillis, timeoutMillis));
-        } else if (-leftMillis > timeoutMillis / 3 || !scheduleTurn(-leftMillis)) {
+            scheduler.schedule(this::check, Math.min(remainingMillis, timeoutMillis));
+        } else if (-remainingMillis > timeoutMillis / 3 || !scheduleTurn(-remainingMillis)) {
             scheduler.schedule(this::check, timeoutMillis);
         }
     }

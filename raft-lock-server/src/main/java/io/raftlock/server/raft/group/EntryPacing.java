@@ -8,13 +8,15 @@ import java.util.function.BooleanSupplier;
  * clock itself.
  *
  * <p>An entry costs far more than a command. Callers often send their next command as soon as their
- * entry is settled, so the proposer lingers briefly to batch them together again. The linger time
- * is the last entry's time in flight, within limits, and so adapts to the speed of the cluster.
- * With only a few callers there is no lingering, unless all waiting commands would merely join a
- * lock's queue: the holder's release often follows, and would have to wait behind their entry.
+ * entry is <i>settled</i> (its commands have their results), so the {@link Proposer}
+ * <i>lingers</i>: it waits briefly to batch them together again. The linger time is the last
+ * entry's time in flight, within limits, and so adapts to the speed of the cluster. With only a few
+ * callers there is no lingering, unless all waiting commands would merely join a lock's queue: the
+ * holder's release often follows, and would have to wait behind their entry.
  *
- * <p>With slow disks or links, an independent caller would wait for the entry in flight, the linger
- * time and its own entry. There, a small batch is held back for half a commit time at most.
+ * <p>With slow disks or links, a caller that is out of step with the others would wait for the
+ * entry in flight, the linger time and its own entry. When commits are slow, a small batch is
+ * therefore held back for at most half the commit time.
  */
 final class EntryPacing {
     /**
@@ -24,27 +26,30 @@ final class EntryPacing {
     static final int FULL_BATCH_SIZE = 128;
 
     /**
-     * The minimum number of expected callers worth lingering for. With fewer, the wait would too
-     * often be for callers that do not return.
+     * The minimum number of expected callers worth lingering for. With fewer, the proposer would
+     * too often wait for commands that never come.
      */
     static final int MIN_CALLERS_TO_LINGER = 8;
 
     /**
-     * The minimum linger time, measured from when the last entry was settled. A longer wait would
-     * too often be for callers that do not return.
+     * The minimum linger time, measured from when the last entry was settled. With a higher
+     * minimum, the proposer would too often wait for commands that never come.
      */
     static final long MIN_LINGER_NANOS = 600_000;
 
     /** The maximum linger time, which bounds the delay of a lone command. */
     static final long MAX_LINGER_NANOS = 5_000_000;
 
-    /** Many callers need longer to return, and get up to twice the usual linger time. */
+    /**
+     * The linger time per expected caller. A large group needs longer to send its next commands, so
+     * it gets up to twice the usual linger time.
+     */
     private static final long LINGER_NANOS_PER_CALLER = 40_000;
 
-    /** Commits below this are bound by CPU time, so overlapping them would only add work. */
+    /** Commits faster than this are bound by CPU time, so overlapping them would only add work. */
     private static final long SLOW_COMMIT_NANOS = 2_500_000;
 
-    /** The most that one sample raises the commit time, so that a stall hardly counts. */
+    /** The most that one sample raises {@link #commitNanos}, so that a stall hardly counts. */
     private static final long MAX_RISE_NANOS = 50_000;
 
     private final int maxInFlight;
@@ -78,63 +83,67 @@ final class EntryPacing {
     /**
      * Records that entries were settled.
      *
-     * @param commands number of commands in them
-     * @param waiting number of commands already waiting
+     * @param commands number of commands in the settled entries
+     * @param waitingCommands number of commands already waiting
      */
-    void settled(int commands, int waiting, long nowNanos) {
-        expectedCommands = Math.min(FULL_BATCH_SIZE, commands + waiting);
+    void settled(int commands, int waitingCommands, long nowNanos) {
+        expectedCommands = Math.min(FULL_BATCH_SIZE, commands + waitingCommands);
         settledNanos = nowNanos;
         long inFlightNanos = nowNanos - appendedNanos;
-        long returnNanos = Math.min(2 * inFlightNanos, expectedCommands * LINGER_NANOS_PER_CALLER);
-        long wantedNanos = Math.max(inFlightNanos, returnNanos);
-        lingerNanos = Math.max(MIN_LINGER_NANOS, Math.min(MAX_LINGER_NANOS, wantedNanos));
+        long nextCommandsNanos =
+                Math.min(2 * inFlightNanos, expectedCommands * LINGER_NANOS_PER_CALLER);
+        long targetLingerNanos = Math.max(inFlightNanos, nextCommandsNanos);
+        lingerNanos = Math.max(MIN_LINGER_NANOS, Math.min(MAX_LINGER_NANOS, targetLingerNanos));
     }
 
     /**
      * Returns whether to append the waiting commands now. There must be at least one.
      *
-     * @param isUrgent returns whether one of them does more than join a queue; called only if the
-     *     result depends on it
+     * @param isUrgent returns whether any waiting command does more than join a queue; called only
+     *     if the result depends on it
      */
-    boolean isDue(int waiting, int inFlight, long nowNanos, BooleanSupplier isUrgent) {
+    boolean isDue(
+            int waitingCommands, int entriesInFlight, long nowNanos, BooleanSupplier isUrgent) {
         if (!isHoldingBack) {
             isHoldingBack = true;
             heldSinceNanos = nowNanos;
         }
-        if (limitsDelay(waiting, inFlight) && nowNanos - latestNanos() >= 0) {
+        if (hasHoldBackDeadline(waitingCommands, entriesInFlight)
+                && nowNanos - holdBackDeadlineNanos() >= 0) {
             return true;
         }
-        if (inFlight > 0) {
-            return waiting >= FULL_BATCH_SIZE && inFlight < maxInFlight;
+        if (entriesInFlight > 0) {
+            return waitingCommands >= FULL_BATCH_SIZE && entriesInFlight < maxInFlight;
         }
         if (nowNanos - settledNanos >= lingerNanos) {
             return true;
         }
-        if (waiting >= MIN_CALLERS_TO_LINGER) {
-            return waiting >= expectedCommands;
+        if (waitingCommands >= MIN_CALLERS_TO_LINGER) {
+            return waitingCommands >= expectedCommands;
         }
         return expectedCommands < MIN_CALLERS_TO_LINGER && isUrgent.getAsBoolean();
     }
 
     /**
-     * Returns when the commands that are held back become due, unless only a commit can do that.
+     * Returns when the commands that are held back become due, or empty if they must wait for a
+     * commit.
      */
-    OptionalLong deadlineNanos(int waiting, int inFlight) {
+    OptionalLong deadlineNanos(int waitingCommands, int entriesInFlight) {
         long lingerEndNanos = settledNanos + lingerNanos;
-        if (limitsDelay(waiting, inFlight)
-                && (inFlight > 0 || latestNanos() - lingerEndNanos < 0)) {
-            return OptionalLong.of(latestNanos());
+        if (hasHoldBackDeadline(waitingCommands, entriesInFlight)
+                && (entriesInFlight > 0 || holdBackDeadlineNanos() - lingerEndNanos < 0)) {
+            return OptionalLong.of(holdBackDeadlineNanos());
         }
-        return inFlight == 0 ? OptionalLong.of(lingerEndNanos) : OptionalLong.empty();
+        return entriesInFlight == 0 ? OptionalLong.of(lingerEndNanos) : OptionalLong.empty();
     }
 
-    private boolean limitsDelay(int waiting, int inFlight) {
+    private boolean hasHoldBackDeadline(int waitingCommands, int entriesInFlight) {
         return commitNanos >= SLOW_COMMIT_NANOS
-                && waiting < MIN_CALLERS_TO_LINGER
-                && inFlight < maxInFlight;
+                && waitingCommands < MIN_CALLERS_TO_LINGER
+                && entriesInFlight < maxInFlight;
     }
 
-    private long latestNanos() {
+    private long holdBackDeadlineNanos() {
         return heldSinceNanos + commitNanos / 2;
     }
 }

@@ -80,20 +80,20 @@ final class GroupLeadership {
     /** Returns whether each other voter answers this leader, by id. May block. */
     private SortedMap<String, Boolean> peers() {
         SortedMap<String, Boolean> peers = new TreeMap<>();
-        Node running = node.get();
-        if (running != null) {
-            List<PeerId> alive = LeadershipTransfer.alive(running);
-            if (!alive.isEmpty()) {
-                voters(running).forEach((id, peer) -> peers.put(id, alive.contains(peer)));
+        Node engine = node.get();
+        if (engine != null) {
+            List<PeerId> alivePeers = LeadershipTransfer.alive(engine);
+            if (!alivePeers.isEmpty()) {
+                voters(engine).forEach((id, peer) -> peers.put(id, alivePeers.contains(peer)));
                 peers.remove(nodeId);
             }
         }
         return peers;
     }
 
-    private SortedMap<String, PeerId> voters(Node running) {
+    private SortedMap<String, PeerId> voters(Node engine) {
         SortedMap<String, PeerId> voters = new TreeMap<>();
-        for (PeerId peer : NodeInternals.voters(running)) {
+        for (PeerId peer : NodeInternals.voters(engine)) {
             String id = memberAt.apply(peer.getEndpoint());
             voters.put(id.isEmpty() ? peer.getEndpoint().toString() : id, peer);
         }
@@ -114,22 +114,22 @@ final class GroupLeadership {
 
     Leadership now() {
         // Read in this order: a node publishes itself as the leader before it accepts proposals.
-        boolean leading = isLeading();
-        LeaderHint.Hint known = hint.now();
-        return new Leadership(role(leading), known.term(), leading, known.leaderId());
+        boolean isLeader = isLeading();
+        LeaderHint.Hint leaderHint = hint.now();
+        return new Leadership(role(isLeader), leaderHint.term(), isLeader, leaderHint.leaderId());
     }
 
     /**
      * Returns this node's role. A leader counts as a candidate until it has committed an entry of
      * its term.
      */
-    private String role(boolean leading) {
-        Node running = node.get();
-        if (running == null) {
+    private String role(boolean isLeader) {
+        Node engine = node.get();
+        if (engine == null) {
             return NOT_STARTED;
         }
-        String role = NodeInternals.role(running);
-        return role.equals(LEADER) && !leading ? CANDIDATE : role;
+        String role = NodeInternals.role(engine);
+        return role.equals(LEADER) && !isLeader ? CANDIDATE : role;
     }
 
     private boolean isLedByAnother() {
@@ -138,11 +138,11 @@ final class GroupLeadership {
     }
 
     /** Asks a majority whether this node still leads. */
-    void confirm(Consumer<Boolean> confirmed) {
+    void confirm(Consumer<Boolean> onResult) {
         long term = proposer.leaderTerm();
-        Node running = node.get();
-        if (term == 0 || running == null) {
-            callbacks.execute(() -> confirmed.accept(false));
+        Node engine = node.get();
+        if (term == 0 || engine == null) {
+            callbacks.execute(() -> onResult.accept(false));
             return;
         }
         // If this node has lost leadership meanwhile, its engine forwards the read-index request to
@@ -156,12 +156,12 @@ final class GroupLeadership {
                         // may wait until an entry is applied.
                         callbacks.execute(
                                 () ->
-                                        confirmed.accept(
+                                        onResult.accept(
                                                 status.isOk() && proposer.leaderTerm() == term));
                     }
                 };
         try {
-            running.readIndex(new byte[0], closure);
+            engine.readIndex(new byte[0], closure);
         } catch (IllegalStateException | RejectedExecutionException refused) {
             // While it shuts down, the engine throws and runs the closure as well.
             LOG.debug("Leadership could not be confirmed", refused);
@@ -173,71 +173,72 @@ final class GroupLeadership {
      * time.
      */
     boolean transfer(BooleanSupplier deadlinePassed) {
-        Node running = node.get();
-        return running == null || transfer.transfer(running, deadlinePassed);
+        Node engine = node.get();
+        return engine == null || transfer.transfer(engine, deadlinePassed);
     }
 
     /** See {@link RaftGroup#transferLeadership(String, Consumer)}. */
-    void requestTransfer(String memberId, Consumer<Optional<String>> done) {
+    void requestTransfer(String memberId, Consumer<Optional<String>> onDone) {
         if (!isTransferRequested.compareAndSet(false, true)) {
-            done.accept(
+            onDone.accept(
                     Optional.of("another leadership transfer is under way: wait until it ends"));
             return;
         }
-        Thread thread = new Thread(() -> done.accept(transferOnRequest(memberId)), "raft-transfer");
+        Thread thread =
+                new Thread(() -> onDone.accept(transferOnRequest(memberId)), "raft-transfer");
         thread.setDaemon(true);
         thread.start();
     }
 
     private Optional<String> transferOnRequest(String memberId) {
         try {
-            Node running = node.get();
-            if (running == null || !isLeading()) {
+            Node engine = node.get();
+            if (engine == null || !isLeading()) {
                 return Optional.of(nodeId + " is not the leader: try again");
             }
             if (memberId.equals(nodeId)) {
                 return Optional.empty();
             }
-            return memberId.isEmpty() ? transferToBest(running) : transferTo(memberId, running);
+            return memberId.isEmpty() ? transferToBest(engine) : transferTo(memberId, engine);
         } finally {
             isTransferRequested.set(false);
         }
     }
 
-    private Optional<String> transferToBest(Node running) {
-        if (voters(running).size() == 1) {
+    private Optional<String> transferToBest(Node engine) {
+        if (voters(engine).size() == 1) {
             return Optional.of(nodeId + " is the only voter: add a member that can take over");
         }
-        return transfer.transfer(running, Polling.deadlineIn(LeadershipTransfer.TIMEOUT))
+        return transfer.transfer(engine, Polling.deadlineIn(LeadershipTransfer.TIMEOUT))
                 ? Optional.empty()
                 : Optional.of(
                         "no other member took over in time: check their status, and try again");
     }
 
-    private Optional<String> transferTo(String memberId, Node running) {
-        SortedMap<String, PeerId> voters = voters(running);
+    private Optional<String> transferTo(String memberId, Node engine) {
+        SortedMap<String, PeerId> voters = voters(engine);
         PeerId successor = voters.get(memberId);
         if (successor == null) {
             return Optional.of(
                     "found no voter with that id, expected one of %s"
                             .formatted(String.join(", ", voters.keySet())));
         }
-        if (!LeadershipTransfer.alive(running).contains(successor)) {
+        if (!LeadershipTransfer.alive(engine).contains(successor)) {
             return Optional.of(
                     memberId + " does not answer the leader: start it, or choose another member");
         }
         boolean isTransferred =
                 transfer.transferTo(
-                        successor, running, Polling.deadlineIn(LeadershipTransfer.TIMEOUT));
+                        successor, engine, Polling.deadlineIn(LeadershipTransfer.TIMEOUT));
         return isTransferred && hint.now().leaderId().equals(memberId)
                 ? Optional.empty()
                 : Optional.of(
                         memberId + " did not take over in time: check its status, and try again");
     }
 
-    /** As {@link #transfer}, for a node that is about to stop. */
+    /** Like {@link #transfer}, for a node that is about to stop. */
     boolean transferBeforeStop(BooleanSupplier deadlinePassed) {
-        Node running = node.get();
-        return running == null || transfer.transferBeforeStop(running, deadlinePassed);
+        Node engine = node.get();
+        return engine == null || transfer.transferBeforeStop(engine, deadlinePassed);
     }
 }

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  */
 final class GroupMembers implements LogListener, AutoCloseable {
     private final GroupSettings settings;
-    private final FatalHandler fatal;
+    private final FatalHandler fatalHandler;
 
     // Set by open.
     private volatile @Nullable Joining joining;
@@ -42,28 +42,28 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private volatile @Nullable GraceKeeper graceKeeper;
 
     /**
-     * Until this is set, finding a successor cluster fails startup instead of calling the fatal
-     * handler.
+     * Until this is set, learning that a restored cluster has replaced this one fails startup
+     * instead of calling the fatal handler.
      */
     private volatile boolean hasJoined;
 
     /**
      * Creates an instance with no members.
      *
-     * @param fatal called when this node was removed from its cluster, and while it waits for
-     *     others
+     * @param fatalHandler called when this node was removed from its cluster, and while it waits
+     *     for others
      */
-    GroupMembers(GroupSettings settings, FatalHandler fatal) {
+    GroupMembers(GroupSettings settings, FatalHandler fatalHandler) {
         this.settings = settings;
-        this.fatal = fatal;
+        this.fatalHandler = fatalHandler;
     }
 
     /** Reads the membership from the data directory, without writing anything. */
     Joining open(MembershipChanger.Group group) throws NodeStartException {
-        Joining opened = new Joining(settings, this::removed, fatal::waiting);
-        joining = opened;
-        changer = new MembershipChanger(settings, opened.registry(), group);
-        return opened;
+        Joining currentJoining = new Joining(settings, this::onRemoved, fatalHandler::waiting);
+        joining = currentJoining;
+        changer = new MembershipChanger(settings, currentJoining.registry(), group);
+        return currentJoining;
     }
 
     /** Exchanges client addresses with the peers, and learns which of them answer. */
@@ -73,30 +73,30 @@ final class GroupMembers implements LogListener, AutoCloseable {
         views = new MemberViews(settings.nodeId(), clientAddress, registry, pings);
     }
 
-    ClusterView view(Membership applied) {
-        MemberViews known = views;
-        return known == null ? MemberViews.NONE : known.of(newest(applied));
+    ClusterView view(Membership appliedMembership) {
+        MemberViews currentViews = views;
+        return currentViews == null ? MemberViews.NONE : currentViews.of(newest(appliedMembership));
     }
 
-    private void removed() {
-        Joining opened = joining;
-        if (opened == null || !opened.registry().isSuperseded()) {
+    private void onRemoved() {
+        Joining currentJoining = joining;
+        if (currentJoining == null || !currentJoining.registry().isSuperseded()) {
             stopNode("node %s was removed from its cluster".formatted(settings.nodeId()));
         } else if (hasJoined) {
             stopNode(StartErrors.superseded(settings));
         }
     }
 
-    private void stopNode(String what) {
-        fatal.fatal(what, new NodeRemovedException(what));
+    private void stopNode(String message) {
+        fatalHandler.fatal(message, new NodeRemovedException(message));
     }
 
     /** Waits until the node is a member; see {@link Joining#join}. */
-    DataDirectory join(Joining member, NettyRpcServer port, BooleanSupplier isStopped)
+    DataDirectory join(Joining joiningNode, NettyRpcServer server, BooleanSupplier isStopped)
             throws NodeStartException {
-        DataDirectory directory = member.join(port, isStopped);
+        DataDirectory directory = joiningNode.join(server, isStopped);
         hasJoined = true;
-        if (member.registry().isSuperseded()) {
+        if (joiningNode.registry().isSuperseded()) {
             throw StartErrors.forGood(StartErrors.superseded(settings));
         }
         return directory;
@@ -109,21 +109,21 @@ final class GroupMembers implements LogListener, AutoCloseable {
 
     /** Returns the addresses of all members but this node. */
     List<Endpoint> others() {
-        Joining opened = joining;
-        return opened == null ? List.of() : opened.registry().others();
+        Joining currentJoining = joining;
+        return currentJoining == null ? List.of() : currentJoining.registry().others();
     }
 
     /** Returns the id of the member at that address, or an empty string. */
     String idAt(Endpoint address) {
-        Joining opened = joining;
-        return opened == null ? "" : opened.registry().idAt(address);
+        Joining currentJoining = joining;
+        return currentJoining == null ? "" : currentJoining.registry().idAt(address);
     }
 
     /** Called when the replicated membership changes. */
     void changed(Membership membership) {
-        MembershipChanger running = changer;
-        if (running != null) {
-            running.changed(membership);
+        MembershipChanger currentChanger = changer;
+        if (currentChanger != null) {
+            currentChanger.changed(membership);
         }
     }
 
@@ -134,9 +134,9 @@ final class GroupMembers implements LogListener, AutoCloseable {
         if (keeper != null) {
             keeper.leaderReady();
         }
-        MembershipChanger running = changer;
-        if (running != null) {
-            running.wake();
+        MembershipChanger currentChanger = changer;
+        if (currentChanger != null) {
+            currentChanger.wake();
         }
     }
 
@@ -148,38 +148,40 @@ final class GroupMembers implements LogListener, AutoCloseable {
         }
     }
 
-    void request(MembershipChange change, Consumer<Response> answer) {
-        MembershipChanger running = changer;
-        if (running == null) {
-            answer.accept(new Response.NotLeader(""));
+    void request(MembershipChange change, Consumer<Response> onResponse) {
+        MembershipChanger currentChanger = changer;
+        if (currentChanger == null) {
+            onResponse.accept(new Response.NotLeader(""));
         } else {
-            running.request(change, answer);
+            currentChanger.request(change, onResponse);
         }
     }
 
     /**
-     * Returns the members in the replicated state. A node that has not applied them since its start
-     * returns those that it has saved.
+     * Returns the members in the replicated state. Falls back on the members saved on disk if this
+     * node has applied no membership since it started.
      */
-    Membership newest(Membership applied) {
-        Joining opened = joining;
-        return applied.isKnown() || opened == null ? applied : opened.registry().saved();
+    Membership newest(Membership appliedMembership) {
+        Joining currentJoining = joining;
+        return appliedMembership.isKnown() || currentJoining == null
+                ? appliedMembership
+                : currentJoining.registry().saved();
     }
 
     /** Stops performing membership changes. */
     void stopChanges() {
-        MembershipChanger running = changer;
-        if (running != null) {
-            running.close();
+        MembershipChanger currentChanger = changer;
+        if (currentChanger != null) {
+            currentChanger.close();
         }
     }
 
     /** Closes the data directory. */
     @Override
     public void close() {
-        Joining opened = joining;
-        if (opened != null) {
-            opened.close();
+        Joining currentJoining = joining;
+        if (currentJoining != null) {
+            currentJoining.close();
         }
     }
 }

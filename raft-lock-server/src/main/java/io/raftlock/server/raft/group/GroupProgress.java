@@ -74,16 +74,17 @@ final class GroupProgress implements AutoCloseable {
     }
 
     void start(Node node, EnginePositions log, TransportSettings transport, Failures failures) {
-        RunningNode running = new RunningNode(node, log, transport.replication());
-        ProgressWatch started =
-                new ProgressWatch(settings.nodeId(), running, transport.pings(), System.nanoTime());
-        watch = started;
+        RunningNode runningNode = new RunningNode(node, log, transport.replication());
+        ProgressWatch currentWatch =
+                new ProgressWatch(
+                        settings.nodeId(), runningNode, transport.pings(), System.nanoTime());
+        watch = currentWatch;
         term = log::term;
         Runnable check =
                 () -> {
                     try {
-                        started.check(System.nanoTime());
-                        running.holdSnapshots();
+                        currentWatch.check(System.nanoTime());
+                        runningNode.holdSnapshots();
                     } catch (RuntimeException | Error failure) {
                         // The node would otherwise report its last health forever.
                         failures.report("the progress watch failed", failure);
@@ -103,22 +104,25 @@ final class GroupProgress implements AutoCloseable {
      * can still direct clients to the leader.
      */
     Leadership leadership() {
-        Leadership own = leadership.now();
-        ProgressWatch started = watch;
-        String reported = started == null || own.leading() ? "" : started.reportedLeader();
-        return reported.isEmpty() ? own : new Leadership(own.role(), own.term(), false, reported);
+        Leadership localView = leadership.now();
+        ProgressWatch currentWatch = watch;
+        String reportedLeader =
+                currentWatch == null || localView.leading() ? "" : currentWatch.reportedLeader();
+        return reportedLeader.isEmpty()
+                ? localView
+                : new Leadership(localView.role(), localView.term(), false, reportedLeader);
     }
 
     Response.Progress now() {
-        ProgressWatch started = watch;
+        ProgressWatch currentWatch = watch;
         boolean hasLeader = leadership().isServing(settings.nodeId());
-        String obstacle = started == null ? "" : started.obstacle();
+        String obstacle = currentWatch == null ? "" : currentWatch.obstacle();
         return new Response.Progress(
                 obstacle.isEmpty() && !hasLeader
                         ? settings.nodeId() + " knows of no leader"
                         : obstacle,
                 state.graceLeftMillis(),
-                started == null ? List.of() : started.behind(),
+                currentWatch == null ? List.of() : currentWatch.behind(),
                 state.appliedIndex());
     }
 
@@ -140,14 +144,14 @@ final class GroupProgress implements AutoCloseable {
         }
 
         /**
-         * Postpones snapshots while a follower catches up, by raising the margin within which the
-         * engine skips both periodic and requested ones.
+         * Postpones snapshots while a follower catches up, by raising the number of new entries
+         * that the engine requires for any snapshot, periodic or requested.
          */
         void holdSnapshots() {
-            long snapshot = log.snapshot();
-            replication.setSnapshot(snapshot);
+            long snapshotIndex = log.snapshot();
+            replication.setSnapshot(snapshotIndex);
             boolean isHeld =
-                    hold.holds(replication.isFollowerCatchingUp(), snapshot, System.nanoTime())
+                    hold.holds(replication.isFollowerCatchingUp(), snapshotIndex, System.nanoTime())
                             && !disk.get().isLow();
             node.getOptions()
                     .setSnapshotLogIndexMargin(

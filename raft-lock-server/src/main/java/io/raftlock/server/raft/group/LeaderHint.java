@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Function;
 
 /**
- * The leader, as last reported by the engine. Written by the apply thread, read by any: a call to
- * the engine could block while it connects to a peer that is down.
+ * The leader, as last reported by the engine. Written by the apply thread, read by any thread. It
+ * is cached because a call to the engine could block while it connects to a peer that is down.
  */
 final class LeaderHint {
     record Hint(String leaderId, long term) {}
@@ -17,7 +17,7 @@ final class LeaderHint {
     /** What the engine reported: the address of another member, or that this node leads. */
     private record Report(@Nullable Endpoint leader, boolean isSelf, long term) {}
 
-    private final String self;
+    private final String nodeId;
     private final Function<Endpoint, String> memberAt;
     private volatile Report report = new Report(null, false, 0);
 
@@ -28,17 +28,19 @@ final class LeaderHint {
      *     Called on each read, because a lagging node may learn of a new member after it has begun
      *     to follow it
      */
-    LeaderHint(String self, Function<Endpoint, String> memberAt) {
-        this.self = self;
+    LeaderHint(String nodeId, Function<Endpoint, String> memberAt) {
+        this.nodeId = nodeId;
         this.memberAt = memberAt;
     }
 
     Hint now() {
-        Report last = report;
-        if (last.isSelf) {
-            return new Hint(self, last.term);
+        Report lastReport = report;
+        if (lastReport.isSelf) {
+            return new Hint(nodeId, lastReport.term);
         }
-        return new Hint(last.leader == null ? "" : memberAt.apply(last.leader), last.term);
+        return new Hint(
+                lastReport.leader == null ? "" : memberAt.apply(lastReport.leader),
+                lastReport.term);
     }
 
     void selfLeads(long term) {

@@ -73,9 +73,10 @@ final class LeadershipTransfer {
     }
 
     /**
-     * As {@link #transfer}, for a node that is about to stop. It stays until the successor has
-     * committed an entry, and a little longer: the majority may need this node. And if both share a
-     * machine, its shutdown would slow the successor, which is still warming up.
+     * As {@link #transfer}, for a node that is about to stop. The node keeps running until the
+     * successor has committed an entry, and a little longer: the majority may need this node. And
+     * if both nodes share a machine, this node's shutdown would slow the successor, which is still
+     * warming up.
      */
     boolean transferBeforeStop(Node node, BooleanSupplier deadlinePassed) {
         if (!node.isLeader()) {

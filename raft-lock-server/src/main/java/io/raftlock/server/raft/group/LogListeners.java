@@ -28,9 +28,9 @@ final class LogListeners {
     void notifyListeners(Consumer<LogListener> event) {
         try {
             listeners.forEach(event);
-        } catch (RuntimeException broken) {
-            failures.report("the listener of the log failed", broken);
-            throw broken;
+        } catch (RuntimeException failure) {
+            failures.report("the listener of the log failed", failure);
+            throw failure;
         }
     }
 
@@ -57,12 +57,12 @@ final class LogListeners {
                         entries.getTerm(),
                         entries.getData().asReadOnlyBuffer());
             }
-        } catch (RuntimeException broken) {
+        } catch (RuntimeException failure) {
             failures.report(
                     "entry %d could not be observed: %s"
-                            .formatted(entries.getIndex(), broken.getMessage()),
-                    broken);
-            throw broken;
+                            .formatted(entries.getIndex(), failure.getMessage()),
+                    failure);
+            throw failure;
         }
     }
 }

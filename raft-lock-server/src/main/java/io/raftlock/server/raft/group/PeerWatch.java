@@ -17,24 +17,24 @@ final class PeerWatch {
     private static final long MAX_WAIT_MILLIS = 50;
 
     private final Supplier<SortedMap<String, Boolean>> engine;
-    private final Executor thread;
-    private volatile SortedMap<String, Boolean> last = Collections.emptySortedMap();
+    private final Executor executor;
+    private volatile SortedMap<String, Boolean> lastResult = Collections.emptySortedMap();
     private CompletableFuture<Void> query = CompletableFuture.completedFuture(null);
 
-    PeerWatch(Supplier<SortedMap<String, Boolean>> engine, Executor thread) {
+    PeerWatch(Supplier<SortedMap<String, Boolean>> engine, Executor executor) {
         this.engine = engine;
-        this.thread = thread;
+        this.executor = executor;
     }
 
     synchronized SortedMap<String, Boolean> peers() {
         if (query.isDone()) {
             try {
-                query = CompletableFuture.runAsync(() -> last = engine.get(), thread);
+                query = CompletableFuture.runAsync(() -> lastResult = engine.get(), executor);
             } catch (RejectedExecutionException stopped) {
-                return last;
+                return lastResult;
             }
             query.copy().completeOnTimeout(null, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
         }
-        return last;
+        return lastResult;
     }
 }

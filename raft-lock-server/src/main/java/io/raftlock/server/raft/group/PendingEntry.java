@@ -17,34 +17,34 @@ import java.util.function.Consumer;
 
 /**
  * An entry that this node has proposed and whose outcome is not known yet. Any thread may settle
- * it, which gives every command its verdict; only the first time counts.
+ * it, which gives every command its {@link Verdict}; later attempts to settle it are ignored.
  */
 final class PendingEntry implements Closure {
     private final long term;
     private final Entry entry;
     private final List<Proposal> proposals;
-    private final ExecutorService refusals;
-    private final Consumer<PendingEntry> settled;
+    private final ExecutorService refusalExecutor;
+    private final Consumer<PendingEntry> onSettled;
     private final long proposedNanos = System.nanoTime();
     private final AtomicBoolean isSettled = new AtomicBoolean();
 
     /**
      * Creates an unsettled entry.
      *
-     * @param refusals runs this closure if the engine refuses the entry
-     * @param settled called once, after the verdicts
+     * @param refusalExecutor runs this closure if the engine refuses the entry
+     * @param onSettled called once, after the verdicts
      */
     PendingEntry(
             long term,
             Entry entry,
             List<Proposal> proposals,
-            ExecutorService refusals,
-            Consumer<PendingEntry> settled) {
+            ExecutorService refusalExecutor,
+            Consumer<PendingEntry> onSettled) {
         this.term = term;
         this.entry = entry;
         this.proposals = proposals;
-        this.refusals = refusals;
-        this.settled = settled;
+        this.refusalExecutor = refusalExecutor;
+        this.onSettled = onSettled;
     }
 
     long term() {
@@ -69,14 +69,14 @@ final class PendingEntry implements Closure {
             for (int slot = 0; slot < proposals.size(); slot++) {
                 proposals.get(slot).settle(new Verdict.Done(outcomes.get(slot)));
             }
-            settled.accept(this);
+            onSettled.accept(this);
         }
     }
 
     void settle(Verdict verdict) {
         if (isSettled.compareAndSet(false, true)) {
             proposals.forEach(proposal -> proposal.settle(verdict));
-            settled.accept(this);
+            onSettled.accept(this);
         }
     }
 
@@ -87,6 +87,6 @@ final class PendingEntry implements Closure {
 
     @Override
     public @Nullable ExecutorService getExecutor() {
-        return refusals;
+        return refusalExecutor;
     }
 }

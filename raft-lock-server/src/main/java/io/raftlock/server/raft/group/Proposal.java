@@ -9,24 +9,24 @@ import org.slf4j.LoggerFactory;
 
 import java.util.function.Consumer;
 
-/** A command that was proposed and has no verdict yet. */
+/** A command that was proposed and has no {@link Verdict} yet. */
 final class Proposal {
     private static final Logger LOG = LoggerFactory.getLogger(Proposal.class);
 
     private final long term;
     private final Command command;
     private final byte[] bytes;
-    private final Consumer<Verdict> verdict;
+    private final Consumer<Verdict> onVerdict;
 
     /**
      * Encodes the command, on the thread that proposes it.
      *
      * @param term the only term in which the command may be appended
      */
-    Proposal(long term, Command command, Consumer<Verdict> verdict) {
+    Proposal(long term, Command command, Consumer<Verdict> onVerdict) {
         this.term = term;
         this.command = command;
-        this.verdict = verdict;
+        this.onVerdict = onVerdict;
         bytes = EntryCodec.encode(command);
     }
 
@@ -43,20 +43,20 @@ final class Proposal {
     }
 
     Consumer<Verdict> verdict() {
-        return verdict;
+        return onVerdict;
     }
 
-    void settle(Verdict given) {
-        settle(verdict, given);
+    void settle(Verdict verdict) {
+        settle(onVerdict, verdict);
     }
 
     /**
      * Delivers the verdict. An exception from the callback is only logged, so that it cannot affect
      * the entry's other commands.
      */
-    static void settle(Consumer<Verdict> verdict, Verdict given) {
+    static void settle(Consumer<Verdict> onVerdict, Verdict verdict) {
         try {
-            verdict.accept(given);
+            onVerdict.accept(verdict);
         } catch (RuntimeException failure) {
             LOG.error("A proposal's result callback failed", failure);
         }

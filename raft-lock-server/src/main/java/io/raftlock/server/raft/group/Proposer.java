@@ -30,10 +30,10 @@ import java.util.function.Predicate;
  * Batches the commands that any thread proposes into entries, and appends them.
  *
  * <p>There is no dedicated appender thread, because waking it would delay every response. A thread
- * that proposes a command, or learns that an entry is settled, appends what is due according to the
- * {@link EntryPacing}. Only one thread appends at a time; the others leave their commands to it and
- * do not wait. The number of entries in flight is limited, so commands accumulate while the log is
- * busy, and are appended singly while it is idle.
+ * that proposes a command, or learns that an entry is settled (each of its commands has a {@link
+ * Verdict}), appends what is due according to the {@link EntryPacing}. Only one thread appends at a
+ * time; the others leave their commands to it and do not wait. The number of entries in flight is
+ * limited, so commands accumulate while the log is busy, and are appended singly while it is idle.
  *
  * <p>The number of outstanding commands is limited here, below the limits of the engine, which
  * spends a thread on each refusal.
@@ -42,9 +42,9 @@ final class Proposer {
     private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
 
     /**
-     * How far the leader's own commands may exceed the limit: if clients crowded them out, nothing
-     * would expire. The leader has at most 512 commands of each of four kinds in flight, and a few
-     * others.
+     * How far the leader's own commands may exceed {@link #maxOutstanding}: if clients crowded them
+     * out, nothing would expire. The leader has at most 512 commands of each of four kinds in
+     * flight, and a few others.
      */
     static final int RESERVED_FOR_LEADER = 2_560;
 
@@ -52,12 +52,12 @@ final class Proposer {
 
     private final EntryLog log;
     private final Predicate<Command> onlyQueues;
-    private final ExecutorService refusals;
+    private final ExecutorService refusalExecutor;
 
     /** The maximum number of commands awaiting a verdict; further client commands are refused. */
     private final int maxOutstanding;
 
-    private final Queue<Proposal> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Proposal> waitingProposals = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final AtomicInteger entriesInFlight = new AtomicInteger();
 
@@ -71,29 +71,33 @@ final class Proposer {
     private final Set<PendingEntry> inFlight = ConcurrentHashMap.newKeySet();
 
     /**
-     * Calls of {@link #appendOffered} that no thread has served yet. The thread that raises it to 1
-     * appends, for the others too.
+     * Calls of {@link #appendOffered} that no thread has served yet. The thread that raises this
+     * count to 1 appends on behalf of all callers.
      */
     private final AtomicInteger unservedCalls = new AtomicInteger();
 
     /** The term in which this node leads, or 0. */
     private volatile long leaderTerm;
 
-    /** The cluster clock; set before {@link #started}. */
+    /** The cluster clock; set before {@link #isStarted}. */
     private LongSupplier stampMillis = () -> 0;
 
-    private volatile boolean started;
-    private volatile boolean closed;
-    private volatile boolean ended;
+    private volatile boolean isStarted;
+    private volatile boolean isClosed;
+    private volatile boolean isEnded;
 
     /**
-     * Set for each batch that lingers. Polling every 2 ms instead would delay entries by as much.
+     * Fires when a batch that the pacing has delayed becomes due. Polling every 2 ms instead would
+     * delay entries by as much.
      */
     private final Alarm alarm = new Alarm(this::appendOffered, "raft-proposer");
 
     // Owned by whichever thread is appending.
     private final EntryPacing pacing;
-    private @Nullable Proposal heldBack;
+
+    /** A proposal taken from the queue that did not fit the last batch, and starts the next. */
+    private @Nullable Proposal carryOver;
+
     private long stampTerm;
     private long lastStampMillis;
 
@@ -101,12 +105,16 @@ final class Proposer {
      * Creates a proposer that is not yet started.
      *
      * @param onlyQueues returns whether a command would only join a queue if it were applied now
-     * @param refusals delivers the verdicts of commands that were not appended
+     * @param refusalExecutor delivers the verdicts of commands that were not appended
      */
-    Proposer(EntryLog log, Predicate<Command> onlyQueues, ExecutorService refusals, Tuning tuning) {
+    Proposer(
+            EntryLog log,
+            Predicate<Command> onlyQueues,
+            ExecutorService refusalExecutor,
+            Tuning tuning) {
         this.log = log;
         this.onlyQueues = onlyQueues;
-        this.refusals = refusals;
+        this.refusalExecutor = refusalExecutor;
         maxOutstanding = tuning.outstandingCommands();
         pacing = new EntryPacing(tuning.entriesInFlight());
     }
@@ -118,7 +126,7 @@ final class Proposer {
      */
     void start(LongSupplier clock) {
         stampMillis = clock;
-        started = true;
+        isStarted = true;
         alarm.start();
         appendOffered();
     }
@@ -134,44 +142,44 @@ final class Proposer {
     }
 
     /** Proposes a client's command. */
-    void propose(Command command, Consumer<Verdict> verdict) {
-        offer(command, verdict);
+    void propose(Command command, Consumer<Verdict> onVerdict) {
+        offer(command, onVerdict);
         appendOffered();
     }
 
-    /** Proposes a command that the leader of that term has decided on. */
-    void propose(long term, Command command, Consumer<Verdict> verdict) {
-        offer(term, command, verdict, maxOutstanding + RESERVED_FOR_LEADER);
+    /** Proposes a command that the leader of {@code term} has decided on. */
+    void propose(long term, Command command, Consumer<Verdict> onVerdict) {
+        offer(term, command, onVerdict, maxOutstanding + RESERVED_FOR_LEADER);
         appendOffered();
     }
 
     /** Accepts a client's command, which the next call of {@link #appendOffered} appends. */
-    void offer(Command command, Consumer<Verdict> verdict) {
-        offer(leaderTerm, command, verdict, maxOutstanding);
+    void offer(Command command, Consumer<Verdict> onVerdict) {
+        offer(leaderTerm, command, onVerdict, maxOutstanding);
     }
 
-    private void offer(long term, Command command, Consumer<Verdict> verdict, int bound) {
-        if (term <= 0 || closed) {
-            refuse(verdict, new Verdict.NotLeader());
+    private void offer(long term, Command command, Consumer<Verdict> onVerdict, int bound) {
+        if (term <= 0 || isClosed) {
+            refuse(onVerdict, new Verdict.NotLeader());
             return;
         }
-        Proposal proposal = new Proposal(term, command, verdict);
+        Proposal proposal = new Proposal(term, command, onVerdict);
         if (outstanding.incrementAndGet() > bound) {
             outstanding.decrementAndGet();
-            refuse(verdict, new Verdict.Busy());
+            refuse(onVerdict, new Verdict.Busy());
             return;
         }
         // Increment first, so that the count is never below the queue's length and no command is
         // overlooked.
         waitingCount.incrementAndGet();
-        waiting.add(proposal);
+        waitingProposals.add(proposal);
     }
 
-    private void refuse(Consumer<Verdict> verdict, Verdict why) {
+    private void refuse(Consumer<Verdict> onVerdict, Verdict reason) {
         try {
-            refusals.execute(() -> Proposal.settle(verdict, why));
+            refusalExecutor.execute(() -> Proposal.settle(onVerdict, reason));
         } catch (RejectedExecutionException stopped) {
-            Proposal.settle(verdict, why);
+            Proposal.settle(onVerdict, reason);
         }
     }
 
@@ -192,7 +200,7 @@ final class Proposer {
 
     /** Refuses new commands from now on; those already accepted continue. */
     void close() {
-        closed = true;
+        isClosed = true;
     }
 
     /**
@@ -206,7 +214,7 @@ final class Proposer {
     /** Appends nothing from now on, and refuses the commands that still wait. */
     void end() {
         close();
-        ended = true;
+        isEnded = true;
         alarm.end();
         appendOffered();
     }
@@ -216,10 +224,10 @@ final class Proposer {
         settleAll(Long.MAX_VALUE, "the node stopped");
     }
 
-    private void settleAll(long beforeTerm, String why) {
+    private void settleAll(long beforeTerm, String reason) {
         for (PendingEntry pending : inFlight) {
             if (pending.term() < beforeTerm) {
-                pending.settle(new Verdict.Unknown(why));
+                pending.settle(new Verdict.Unknown(reason));
             }
         }
     }
@@ -234,11 +242,11 @@ final class Proposer {
         if (unservedCalls.getAndIncrement() > 0) {
             return;
         }
-        int seen = 1;
+        int claimedCalls = 1;
         try {
-            while (seen > 0) {
+            while (claimedCalls > 0) {
                 appendDue();
-                seen = unservedCalls.addAndGet(-seen);
+                claimedCalls = unservedCalls.addAndGet(-claimedCalls);
             }
         } catch (Throwable failure) {
             // Otherwise no thread would ever append again. The alarm serves the calls left to this
@@ -250,10 +258,10 @@ final class Proposer {
     }
 
     private void appendDue() {
-        int settled = settledCommands.getAndSet(0);
-        if (settled > 0) {
+        int settledCount = settledCommands.getAndSet(0);
+        if (settledCount > 0) {
             pacing.commitTook(lastCommitNanos);
-            pacing.settled(settled, waitingCount.get(), System.nanoTime());
+            pacing.settled(settledCount, waitingCount.get(), System.nanoTime());
         }
         while (isDue()) {
             Proposal first = take();
@@ -262,16 +270,16 @@ final class Proposer {
             }
             append(batchFrom(first));
         }
-        if (ended) {
-            for (Proposal left = take(); left != null; left = take()) {
-                settleUnappended(left);
+        if (isEnded) {
+            for (Proposal leftover = take(); leftover != null; leftover = take()) {
+                settleUnappended(leftover);
             }
         }
     }
 
     private boolean isDue() {
         int count = waitingCount.get();
-        if (!started || ended || count == 0) {
+        if (!isStarted || isEnded || count == 0) {
             return false;
         }
         int inFlight = entriesInFlight.get();
@@ -284,15 +292,15 @@ final class Proposer {
     }
 
     private boolean isUrgent() {
-        Proposal held = heldBack;
-        return (held != null && !onlyQueues.test(held.command()))
-                || waiting.stream().anyMatch(each -> !onlyQueues.test(each.command()));
+        Proposal firstProposal = carryOver;
+        return (firstProposal != null && !onlyQueues.test(firstProposal.command()))
+                || waitingProposals.stream().anyMatch(each -> !onlyQueues.test(each.command()));
     }
 
     private @Nullable Proposal take() {
-        Proposal held = heldBack;
-        heldBack = null;
-        return held != null ? held : waiting.poll();
+        Proposal firstProposal = carryOver;
+        carryOver = null;
+        return firstProposal != null ? firstProposal : waitingProposals.poll();
     }
 
     private void settleUnappended(Proposal proposal) {
@@ -311,9 +319,9 @@ final class Proposer {
                 && (batch.isEmpty() || bytes + next.bytes().length <= MAX_ENTRY_BYTES)) {
             batch.add(next);
             bytes += next.bytes().length;
-            next = waiting.poll();
+            next = waitingProposals.poll();
         }
-        heldBack = next;
+        carryOver = next;
         waitingCount.addAndGet(-batch.size());
         return batch;
     }
@@ -321,7 +329,8 @@ final class Proposer {
     private void append(List<Proposal> batch) {
         long term = batch.get(0).term();
         Entry entry = new Entry(stamp(term), batch.stream().map(Proposal::command).toList());
-        PendingEntry pending = new PendingEntry(term, entry, batch, refusals, this::settled);
+        PendingEntry pending =
+                new PendingEntry(term, entry, batch, refusalExecutor, this::onSettled);
         inFlight.add(pending);
         pacing.appended(pending.proposedNanos());
         entriesInFlight.incrementAndGet();
@@ -356,7 +365,7 @@ final class Proposer {
         return lastStampMillis;
     }
 
-    private void settled(PendingEntry pending) {
+    private void onSettled(PendingEntry pending) {
         inFlight.remove(pending);
         outstanding.addAndGet(-pending.size());
         lastCommitNanos = System.nanoTime() - pending.proposedNanos();

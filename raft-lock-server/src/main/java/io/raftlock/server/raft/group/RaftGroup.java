@@ -76,7 +76,7 @@ public final class RaftGroup implements ReplicatedLog {
     private final int newestFormat;
     private final PeerFormats formats;
     private final ExecutorService callbacks;
-    private final ExecutorService rpc = Engine.rpc();
+    private final ExecutorService rpcExecutor = Engine.rpc();
     private final ExecutorService snapshotWriter;
     private final DiskWatch.FreeSpace space;
     private final Proposer proposer;
@@ -95,12 +95,12 @@ public final class RaftGroup implements ReplicatedLog {
     /**
      * Creates a group that is not yet started.
      *
-     * @param fatal called on a fatal failure after startup
+     * @param fatalHandler called on a fatal failure after startup
      */
-    public RaftGroup(GroupSettings settings, FatalHandler fatal) {
+    public RaftGroup(GroupSettings settings, FatalHandler fatalHandler) {
         this(
                 settings,
-                fatal,
+                fatalHandler,
                 Engine.snapshots(),
                 DiskWatch.FreeSpace.of(settings.storage().directory()),
                 Formats.NEWEST);
@@ -115,7 +115,7 @@ public final class RaftGroup implements ReplicatedLog {
      */
     RaftGroup(
             GroupSettings settings,
-            FatalHandler fatal,
+            FatalHandler fatalHandler,
             ExecutorService snapshotWriter,
             DiskWatch.FreeSpace space,
             int newestFormat) {
@@ -124,8 +124,8 @@ public final class RaftGroup implements ReplicatedLog {
         formats = new PeerFormats(newestFormat);
         this.snapshotWriter = snapshotWriter;
         this.space = space;
-        failures = new Failures(fatal);
-        members = new GroupMembers(settings, fatal);
+        failures = new Failures(fatalHandler);
+        members = new GroupMembers(settings, fatalHandler);
         state = new ReplicatedState(members::changed);
         callbacks = Engine.callbacks(settings.cluster());
         proposer = new Proposer(this::append, this::onlyQueues, callbacks, settings.tuning());
@@ -164,10 +164,10 @@ public final class RaftGroup implements ReplicatedLog {
     /**
      * Binds the Raft port, opens the data directory and joins the group.
      *
-     * @param listener receives the events of the log, also before this returns
-     * @param observers see each entry that is applied, also before this returns
+     * @param listener receives the events of the log, possibly before this returns
+     * @param observers see each entry that is applied, possibly before this returns
      * @param stampMillis the cluster clock, read by one thread at a time while this node leads
-     * @throws NodeStartException if that fails; nothing is left open then
+     * @throws NodeStartException if any step fails, in which case nothing is left open
      */
     public void start(LogListener listener, List<EntryObserver> observers, LongSupplier stampMillis)
             throws NodeStartException {
@@ -176,7 +176,7 @@ public final class RaftGroup implements ReplicatedLog {
             Joining joining =
                     members.open(
                             new ChangedGroup(
-                                    proposer, state, leadership, this::running, this::view));
+                                    proposer, state, leadership, this::runningNode, this::view));
             TransportSettings transport =
                     TransportSettings.of(
                             settings.self().peer().getEndpoint(),
@@ -190,37 +190,37 @@ public final class RaftGroup implements ReplicatedLog {
                     new GraceKeeper(joining.registry(), this, tokenFloor, callbacks));
             joining.lookForSuccessor();
             // Bind the port first: if it is in use, nothing has been written yet.
-            NettyRpcServer listening = RaftListener.open(settings, transport, rpc);
-            server = listening;
-            DataDirectory directory = members.join(joining, listening, () -> isStopped);
+            NettyRpcServer rpcServer = RaftListener.open(settings, transport, rpcExecutor);
+            server = rpcServer;
+            DataDirectory directory = members.join(joining, rpcServer, () -> isStopped);
             RollbackMark mark = new RollbackMark(directory, settings.nodeId());
             mark.requireAbsent();
             proposer.start(stampMillis);
-            Node started = NodeInternals.create(settings.cluster(), joining.self());
-            node = started;
+            Node newNode = NodeInternals.create(settings.cluster(), joining.self());
+            node = newNode;
             CheckedStorage storage =
-                    new CheckedStorage(started, directory, failures, metrics().syncs());
+                    new CheckedStorage(newNode, directory, failures, metrics().syncs());
             init(
-                    started,
+                    newNode,
                     EngineOptions.set(
                             new TransportNodeOptions(transport),
                             settings.tuning(),
                             joining.firstMembers(),
                             directory,
-                            stateMachine(listening, listener, observers),
+                            stateMachine(rpcServer, listener, observers),
                             storage));
             Set<String> voters =
-                    NodeInternals.voters(started).stream()
+                    NodeInternals.voters(newNode).stream()
                             .map(PeerId::toString)
                             .collect(Collectors.toSet());
             joining.checkMembers(voters);
-            listening.acceptOnly(() -> joining.registry().knowsCluster() ? Set.of() : voters);
-            leaderWatch = new LeaderWatch(started, listening, transport);
-            EnginePositions log = new EnginePositions(started, storage);
-            listening.checkLogWith(
+            rpcServer.acceptOnly(() -> joining.registry().knowsCluster() ? Set.of() : voters);
+            leaderWatch = new LeaderWatch(newNode, rpcServer, transport);
+            EnginePositions log = new EnginePositions(newNode, storage);
+            rpcServer.checkLogWith(
                     new RollbackGuard(joining.self(), log, mark, failures)::isLogIntact);
-            progress.start(started, log, transport, failures);
-            listening.init(null);
+            progress.start(newNode, log, transport, failures);
+            rpcServer.init(null);
             watchDisk();
         } catch (NodeStartException failure) {
             abortStart();
@@ -235,7 +235,7 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     private ApplyAdapter stateMachine(
-            NettyRpcServer listening, LogListener listener, List<EntryObserver> observers) {
+            NettyRpcServer rpcServer, LogListener listener, List<EntryObserver> observers) {
         return new ApplyAdapter(
                 newestFormat,
                 state,
@@ -247,11 +247,11 @@ public final class RaftGroup implements ReplicatedLog {
                         new SnapshotTrigger(settings.tuning().snapshotMargin()),
                         this::requestSnapshot,
                         snapshotWriter,
-                        listening::snapshotLoaded));
+                        rpcServer::snapshotLoaded));
     }
 
-    private void init(Node started, NodeOptions options) throws NodeStartException {
-        boolean isUp = started.init(options);
+    private void init(Node newNode, NodeOptions options) throws NodeStartException {
+        boolean isUp = newNode.init(options);
         Failures.Failure failure = isUp ? failures.started() : failures.startFailed();
         if (failure != null) {
             throw new NodeStartException(failure.what(), failure.cause());
@@ -282,8 +282,8 @@ public final class RaftGroup implements ReplicatedLog {
 
     /**
      * Stops gracefully: refuses new commands, waits for those under way, transfers leadership and
-     * shuts down. Returns when the data directory is free, or somewhat after the limit if it is
-     * not.
+     * shuts down. Returns when the data directory is unlocked, or gives up somewhat after {@code
+     * limit}.
      */
     public void stop(Duration limit) {
         BooleanSupplier deadlinePassed = Polling.deadlineIn(limit);
@@ -318,14 +318,14 @@ public final class RaftGroup implements ReplicatedLog {
         if (watch != null) {
             watch.close();
         }
-        NettyRpcServer listening = server;
-        if (listening != null) {
-            listening.shutdown();
+        NettyRpcServer rpcServer = server;
+        if (rpcServer != null) {
+            rpcServer.shutdown();
         }
-        Node stopping = node;
-        boolean isDown = stopping == null || NodeInternals.shutDown(stopping, deadlinePassed);
+        Node nodeToStop = node;
+        boolean isDown = nodeToStop == null || NodeInternals.shutDown(nodeToStop, deadlinePassed);
         proposer.abandon();
-        rpc.shutdown();
+        rpcExecutor.shutdown();
         snapshotWriter.shutdown();
         return isDown;
     }
@@ -342,7 +342,7 @@ public final class RaftGroup implements ReplicatedLog {
     private void append(long term, byte[] entry, PendingEntry pending) {
         Task task = new Task(ByteBuffer.wrap(entry), pending);
         task.setExpectedTerm(term);
-        InPlace.run(() -> running().apply(task));
+        InPlace.run(() -> runningNode().apply(task));
     }
 
     private boolean onlyQueues(Command command) {
@@ -352,25 +352,25 @@ public final class RaftGroup implements ReplicatedLog {
 
     /** Appends these bytes, for tests that need entries which no version writes. */
     void appendRaw(byte[] bytes) {
-        running().apply(new Task(ByteBuffer.wrap(bytes), null));
+        runningNode().apply(new Task(ByteBuffer.wrap(bytes), null));
     }
 
-    private Node running() {
-        Node running = node;
-        if (running == null) {
+    private Node runningNode() {
+        Node currentNode = node;
+        if (currentNode == null) {
             throw new IllegalStateException("not started");
         }
-        return running;
+        return currentNode;
     }
 
     @Override
-    public void propose(Command command, Consumer<Verdict> verdict) {
-        proposer.propose(command, verdict);
+    public void propose(Command command, Consumer<Verdict> onVerdict) {
+        proposer.propose(command, onVerdict);
     }
 
     @Override
-    public void offer(Command command, Consumer<Verdict> verdict) {
-        proposer.offer(command, verdict);
+    public void offer(Command command, Consumer<Verdict> onVerdict) {
+        proposer.offer(command, onVerdict);
     }
 
     @Override
@@ -379,15 +379,15 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     @Override
-    public void propose(long term, Command command, Consumer<Verdict> verdict) {
-        proposer.propose(term, command, verdict);
+    public void propose(long term, Command command, Consumer<Verdict> onVerdict) {
+        proposer.propose(term, command, onVerdict);
     }
 
     // -- leadership
 
     @Override
-    public void confirmLeadership(Consumer<Boolean> confirmed) {
-        leadership.confirm(confirmed);
+    public void confirmLeadership(Consumer<Boolean> onResult) {
+        leadership.confirm(onResult);
     }
 
     @Override
@@ -422,8 +422,8 @@ public final class RaftGroup implements ReplicatedLog {
     // -- members
 
     /** Starts a membership change, if this node leads and the change is possible. */
-    public void changeMembership(MembershipChange change, Consumer<Response> answer) {
-        members.request(change, answer);
+    public void changeMembership(MembershipChange change, Consumer<Response> onResponse) {
+        members.request(change, onResponse);
     }
 
     /** Returns the newest membership that this node knows. */
@@ -458,10 +458,10 @@ public final class RaftGroup implements ReplicatedLog {
 
     @Override
     public List<String> memberAddresses() {
-        Node running = node;
-        return running == null
+        Node currentNode = node;
+        return currentNode == null
                 ? List.of()
-                : NodeInternals.voters(running).stream()
+                : NodeInternals.voters(currentNode).stream()
                         .map(peer -> peer.getEndpoint().toString())
                         .sorted()
                         .toList();
@@ -493,15 +493,15 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     /**
-     * Takes a snapshot now, unless the engine has applied nothing since the last one; it does not
-     * count the batch that is being applied. The callback runs on an engine thread.
+     * Takes a snapshot now, unless the engine has applied nothing since the last one, not counting
+     * the batch that is being applied. The callback runs on an engine thread.
      */
-    void takeSnapshot(Consumer<Boolean> taken) {
-        Node running = node;
-        if (running == null) {
-            callbacks.execute(() -> taken.accept(false));
+    void takeSnapshot(Consumer<Boolean> onDone) {
+        Node currentNode = node;
+        if (currentNode == null) {
+            callbacks.execute(() -> onDone.accept(false));
         } else {
-            running.snapshot(status -> callbacks.execute(() -> taken.accept(status.isOk())));
+            currentNode.snapshot(status -> callbacks.execute(() -> onDone.accept(status.isOk())));
         }
     }
 

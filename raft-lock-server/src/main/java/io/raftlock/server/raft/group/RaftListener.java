@@ -17,22 +17,23 @@ final class RaftListener {
     private RaftListener() {}
 
     /** Binds the port; the server does not serve requests yet. */
-    static NettyRpcServer open(GroupSettings settings, TransportSettings transport, Executor rpc)
+    static NettyRpcServer open(
+            GroupSettings settings, TransportSettings transport, Executor rpcExecutor)
             throws NodeStartException {
         Member self = settings.self();
         String bindHost = settings.network().bindHost();
         String host = bindHost.isEmpty() ? self.raftHost() : bindHost;
-        NettyRpcServer listening =
-                NettyRpcServer.forRaft(new Endpoint(host, self.raftPort()), transport, rpc);
+        NettyRpcServer server =
+                NettyRpcServer.forRaft(new Endpoint(host, self.raftPort()), transport, rpcExecutor);
         try {
-            listening.bind();
-            return listening;
-        } catch (BindException taken) {
+            server.bind();
+            return server;
+        } catch (BindException portInUse) {
             throw new NodeStartException(
                     ("the Raft port %s:%d is in use: stop the other process, or give this "
                                     + "node another port in all configurations")
                             .formatted(host, self.raftPort()),
-                    taken);
+                    portInUse);
         } catch (IOException failure) {
             throw new NodeStartException(
                     "the Raft port cannot be opened: %s".formatted(failure.getMessage()), failure);

@@ -41,8 +41,8 @@ final class ReplayHandover {
     }
 
     /**
-     * Called when this node follows a leader. Until then, all nodes may have started together, with
-     * none ahead.
+     * Called when this node follows a leader. There is no handover before the first call: all nodes
+     * may have started together, and be equally far behind.
      */
     void followed() {
         hasFollowed = true;

@@ -15,9 +15,9 @@ import java.util.function.Function;
  * The state machine of this node. Only the apply thread changes it; any thread reads it between two
  * entries.
  *
- * <p>Readers share a lock with the apply thread instead of reading copies: there are few of them
- * (keep-alives of waiting clients, the console), and without one the lock costs an entry a single
- * uncontended atomic exchange. Readers must be quick.
+ * <p>Readers share a lock with the apply thread instead of reading copies: there are few readers
+ * (keep-alives of waiting clients, the console), and while none is reading, the lock costs a single
+ * uncontended atomic exchange per entry. Readers must be quick.
  */
 final class ReplicatedState {
     private final ReentrantLock lock = new ReentrantLock();
@@ -41,9 +41,9 @@ final class ReplicatedState {
     }
 
     /** Must be called before the apply thread starts. */
-    void observeHolds(HoldObserver next) {
-        observer = next;
-        machine.reports().sendTo(next);
+    void observeHolds(HoldObserver newObserver) {
+        observer = newObserver;
+        machine.reports().sendTo(newObserver);
     }
 
     // -- apply thread
@@ -61,11 +61,11 @@ final class ReplicatedState {
 
     /** Replaces the whole state with the snapshot. */
     void replace(Snapshot snapshot) {
-        LockStateMachine fresh = new LockStateMachine(snapshot);
-        fresh.reports().sendTo(observer);
+        LockStateMachine newMachine = new LockStateMachine(snapshot);
+        newMachine.reports().sendTo(observer);
         lock.lock();
         try {
-            machine = fresh;
+            machine = newMachine;
             publish();
         } finally {
             lock.unlock();

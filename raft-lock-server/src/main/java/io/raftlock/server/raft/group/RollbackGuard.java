@@ -29,17 +29,17 @@ final class RollbackGuard {
     }
 
     boolean isLogIntact(AppendEntriesRequest request) {
-        long acknowledged = Replication.acknowledgedIndex(request);
+        long acknowledgedIndex = Replication.acknowledgedIndex(request);
         // Read the index before the term: a newer leader raises the term first, and may then
         // truncate the log.
-        long last = log.appended();
-        if (last < acknowledged
+        long lastIndex = log.appended();
+        if (lastIndex < acknowledgedIndex
                 && request.getTerm() >= log.term()
                 && request.getPeerId().equals(self)
                 && isRolledBack.compareAndSet(false, true)) {
             mark.setAndStop(
                     "it acknowledged entry %d in term %d, but its log ends at %d"
-                            .formatted(acknowledged, request.getTerm(), last),
+                            .formatted(acknowledgedIndex, request.getTerm(), lastIndex),
                     failures);
         }
         return !isRolledBack.get();

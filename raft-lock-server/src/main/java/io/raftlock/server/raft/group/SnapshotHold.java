@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * Postpones snapshots while a follower catches up. A snapshot truncates the log that the follower
- * needs next, so on a slow link it would receive one snapshot after another. Owned by one thread.
+ * needs next, so on a slow link the follower would receive one snapshot after another. Owned by one
+ * thread.
  */
 final class SnapshotHold {
     /** Bounds the growth of the log for a follower that never catches up. */
@@ -13,25 +14,26 @@ final class SnapshotHold {
     /** Bridges the moment between the end of a snapshot transfer and the first entries after it. */
     private static final Duration LINGER = Duration.ofSeconds(2);
 
-    private boolean isNeeded;
-    private long neededNanos;
-    private long sinceNanos;
-    private long heldSnapshot;
+    private boolean isHoldNeeded;
+    private long lastCatchUpNanos;
+    private long holdStartNanos;
+    private long heldSnapshotIndex;
 
     /**
      * Returns whether the next snapshot has to wait.
      *
-     * @param snapshot the last index of the current snapshot
+     * @param snapshotIndex the last index of the current snapshot
      */
-    boolean holds(boolean isCatchingUp, long snapshot, long nowNanos) {
-        if (!isNeeded || snapshot != heldSnapshot) {
-            sinceNanos = nowNanos;
-            heldSnapshot = snapshot;
+    boolean holds(boolean isCatchingUp, long snapshotIndex, long nowNanos) {
+        if (!isHoldNeeded || snapshotIndex != heldSnapshotIndex) {
+            holdStartNanos = nowNanos;
+            heldSnapshotIndex = snapshotIndex;
         }
         if (isCatchingUp) {
-            neededNanos = nowNanos;
+            lastCatchUpNanos = nowNanos;
         }
-        isNeeded = isCatchingUp || (isNeeded && nowNanos - neededNanos < LINGER.toNanos());
-        return isNeeded && nowNanos - sinceNanos < LONGEST.toNanos();
+        isHoldNeeded =
+                isCatchingUp || (isHoldNeeded && nowNanos - lastCatchUpNanos < LINGER.toNanos());
+        return isHoldNeeded && nowNanos - holdStartNanos < LONGEST.toNanos();
     }
 }

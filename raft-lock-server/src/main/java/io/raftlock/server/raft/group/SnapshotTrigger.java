@@ -9,7 +9,10 @@ final class SnapshotTrigger {
     /** Replaying this many commands takes two or three seconds. */
     static final long MIN_COMMANDS = 300_000;
 
-    /** Makes the snapshots of a large state cost a fixed share of the replay that they save. */
+    /**
+     * Scales the threshold with the size of the state, so that a snapshot costs a fixed share of
+     * the replay time that it saves.
+     */
     private static final long COMMANDS_PER_RECORD = 2;
 
     private final int minEntries;
