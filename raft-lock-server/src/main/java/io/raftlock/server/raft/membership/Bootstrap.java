@@ -14,20 +14,20 @@ import java.util.function.Supplier;
 
 /**
  * Decides how a node without a cluster becomes a member of one. A pure function of the node's
- * enrollment and of its peers' answers.
+ * {@link Enrollment} and of its peers' answers.
  *
  * <p>The member whose id sorts first invites all others, and each saves the invitation before it
- * answers. When all have answered, the first becomes a member, and the others do when they reach a
- * member. So a cluster is bootstrapped once, by all its members together; a node that is not a
- * member has never voted; and any member of an existing cluster recognises a node that returns with
- * an empty disk.
+ * answers. When all have answered, the inviter becomes a member. Each of the others becomes a
+ * member as soon as it reaches one. So a cluster is bootstrapped once, by all its members together;
+ * a node that is not a member has never voted; and any member of an existing cluster recognises a
+ * node that returns with an empty disk.
  *
  * @param nodeId this node's id
- * @param newCluster generates the id of a new cluster
- * @param isAllowed whether this node may help to bootstrap a cluster; it may always join one
+ * @param newClusterId generates the id of a new cluster
+ * @param mayBootstrap whether this node may help to bootstrap a cluster; it may always join one
  */
-record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) {
-    private static final Comparator<Enrollment> NEWER =
+record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootstrap) {
+    private static final Comparator<Enrollment> BY_EPOCH_AND_VERSION =
             Comparator.comparingLong((Enrollment each) -> each.origin().epoch())
                     .thenComparingLong(Enrollment::version);
 
@@ -99,19 +99,19 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
      *
      * @param answers the answers of all other configured members, by id
      */
-    Step next(Enrollment own, Map<String, Answer> answers) {
-        Step decided = joinOrRefuse(own, answers);
-        if (decided != null) {
-            return decided;
+    Step next(Enrollment ownEnrollment, Map<String, Answer> answers) {
+        Step decision = joinOrRefuse(ownEnrollment, answers);
+        if (decision != null) {
+            return decision;
         }
-        if (!isAllowed || !own.hasSeenNoCluster()) {
+        if (!mayBootstrap || !ownEnrollment.hasSeenNoCluster()) {
             return new Step.AwaitCluster();
         }
-        List<MemberRecord> invited = new ArrayList<>();
-        for (MemberRecord member : own.members()) {
+        List<MemberRecord> invitees = new ArrayList<>();
+        for (MemberRecord member : ownEnrollment.members()) {
             Answer answer = answers.get(member.id());
             if (member.id().equals(nodeId)) {
-                invited.add(member.withDisk(own.disk()));
+                invitees.add(member.withDisk(ownEnrollment.disk()));
             } else if (answer == null || answer.introduction() == null) {
                 return new Step.Wait(
                         "%s at %s (%s)"
@@ -120,87 +120,96 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
                                         member.raftAddress(),
                                         answer == null ? "not asked yet" : answer.failure()));
             } else {
-                Step wrong = mismatch(own, member, answer.introduction());
-                if (wrong != null) {
-                    return wrong;
+                Step mismatchStep = mismatch(ownEnrollment, member, answer.introduction());
+                if (mismatchStep != null) {
+                    return mismatchStep;
                 }
-                invited.add(member.withDisk(answer.introduction().enrollment().disk()));
+                invitees.add(member.withDisk(answer.introduction().enrollment().disk()));
             }
         }
-        return isFirst(nodeId, own) ? invited(own, invited, answers) : waitForInvitation(own);
+        return isFirst(nodeId, ownEnrollment)
+                ? inviteOrJoin(ownEnrollment, invitees, answers)
+                : waitForInvitation(ownEnrollment);
     }
 
-    static boolean isFirst(String id, Enrollment own) {
-        return own.members().stream().noneMatch(member -> member.id().compareTo(id) < 0);
+    /** Whether {@code id} sorts first among the members, which makes that node the inviter. */
+    static boolean isFirst(String id, Enrollment ownEnrollment) {
+        return ownEnrollment.members().stream().noneMatch(member -> member.id().compareTo(id) < 0);
     }
 
     /**
      * Returns the next step if a member has answered, or else null. One member is enough, as it
-     * knows whether this disk was invited. Among several, the highest epoch wins, then the newest
-     * membership.
+     * knows whether this disk was invited. Among several, the highest {@link Origin#epoch} wins,
+     * then the newest membership.
      */
-    private @Nullable Step joinOrRefuse(Enrollment own, Map<String, Answer> answers) {
+    private @Nullable Step joinOrRefuse(Enrollment ownEnrollment, Map<String, Answer> answers) {
         String witness = "";
         Enrollment cluster = null;
         for (Map.Entry<String, Answer> each : answers.entrySet()) {
             Introduction introduction = each.getValue().introduction();
             if (introduction != null && introduction.enrollment().isMember()) {
-                Enrollment theirs = introduction.enrollment();
-                if (cluster == null || NEWER.compare(theirs, cluster) > 0) {
-                    cluster = theirs;
+                Enrollment peerEnrollment = introduction.enrollment();
+                if (cluster == null || BY_EPOCH_AND_VERSION.compare(peerEnrollment, cluster) > 0) {
+                    cluster = peerEnrollment;
                     witness = each.getKey();
                 }
             }
         }
-        return cluster == null ? null : joinOrRefuse(own, cluster, witness);
+        return cluster == null ? null : joinOrRefuse(ownEnrollment, cluster, witness);
     }
 
-    private Step joinOrRefuse(Enrollment own, Enrollment cluster, String witness) {
-        if (!own.disk().isEmpty() && cluster.has(nodeId, own.disk())) {
+    private Step joinOrRefuse(Enrollment ownEnrollment, Enrollment cluster, String witness) {
+        if (!ownEnrollment.disk().isEmpty() && cluster.has(nodeId, ownEnrollment.disk())) {
             return new Step.Join(
-                    own.as(State.MEMBER, cluster.cluster(), cluster.members())
+                    ownEnrollment
+                            .as(State.MEMBER, cluster.cluster(), cluster.members())
                             .with(cluster.version(), cluster.members())
                             .with(cluster.origin()));
         }
-        MemberRecord known = cluster.member(nodeId).orElse(null);
-        boolean isExpected = known != null && known.disk().isEmpty() && cluster.version() > 0;
+        MemberRecord ownRecord = cluster.member(nodeId).orElse(null);
+        boolean isExpected =
+                ownRecord != null && ownRecord.disk().isEmpty() && cluster.version() > 0;
         // Older versions do not list their members, so this node may be one of them.
-        boolean isNew = known == null && !cluster.members().isEmpty();
-        if (known != null && isExpected) {
-            return new Step.AwaitAddition(known.raftAddress());
+        boolean isNew = ownRecord == null && !cluster.members().isEmpty();
+        if (ownRecord != null && isExpected) {
+            return new Step.AwaitAddition(ownRecord.raftAddress());
         }
         return isNew ? new Step.AwaitAddition("") : new Step.Refuse(witness);
     }
 
     private static @Nullable Step mismatch(
-            Enrollment own, MemberRecord member, Introduction introduction) {
+            Enrollment ownEnrollment, MemberRecord member, Introduction introduction) {
         if (!introduction.nodeId().equals(member.id())) {
             return new Step.Wait(
                     "%s at %s, where node %s answers: correct \"members\""
                             .formatted(member.id(), member.raftAddress(), introduction.nodeId()));
         }
-        if (!introduction.enrollment().hasSameAddresses(own)) {
+        if (!introduction.enrollment().hasSameAddresses(ownEnrollment)) {
             return new Step.Wait(
                     "%s to have the same \"members\": it has %s, this node %s"
                             .formatted(
                                     member.id(),
                                     introduction.enrollment().addresses(),
-                                    own.addresses()));
+                                    ownEnrollment.addresses()));
         }
         return null;
     }
 
-    private Step invited(Enrollment own, List<MemberRecord> invited, Map<String, Answer> answers) {
-        boolean isInviting = own.state() == State.INVITED && own.members().equals(invited);
+    private Step inviteOrJoin(
+            Enrollment ownEnrollment, List<MemberRecord> invitees, Map<String, Answer> answers) {
+        boolean isInviting =
+                ownEnrollment.state() == State.INVITED && ownEnrollment.members().equals(invitees);
         if (!isInviting) {
-            return new Step.Invite(own.as(State.INVITED, newCluster.get(), invited));
+            return new Step.Invite(ownEnrollment.as(State.INVITED, newClusterId.get(), invitees));
         }
         boolean isComplete =
                 answers.values().stream()
-                        .allMatch(answer -> isInvited(answer.introduction(), own.cluster()));
+                        .allMatch(
+                                answer ->
+                                        isInvited(answer.introduction(), ownEnrollment.cluster()));
         return isComplete
-                ? new Step.Join(own.as(State.MEMBER, own.cluster(), invited))
-                : new Step.Invite(own);
+                ? new Step.Join(ownEnrollment.as(State.MEMBER, ownEnrollment.cluster(), invitees))
+                : new Step.Invite(ownEnrollment);
     }
 
     private static boolean isInvited(@Nullable Introduction introduction, String cluster) {
@@ -209,9 +218,13 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
                 && introduction.enrollment().cluster().equals(cluster);
     }
 
-    private static Step waitForInvitation(Enrollment own) {
+    private static Step waitForInvitation(Enrollment ownEnrollment) {
         String first =
-                own.members().stream().map(MemberRecord::id).sorted().findFirst().orElseThrow();
+                ownEnrollment.members().stream()
+                        .map(MemberRecord::id)
+                        .sorted()
+                        .findFirst()
+                        .orElseThrow();
         return new Step.Wait(first + " to bootstrap the cluster");
     }
 }

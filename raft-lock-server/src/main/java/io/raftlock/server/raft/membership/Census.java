@@ -44,7 +44,7 @@ public record Census(
         for (Member member : settings.members()) {
             add(nodes, member.id(), member.raftAddress());
         }
-        for (MemberRecord member : saved(settings).members()) {
+        for (MemberRecord member : savedEnrollment(settings).members()) {
             add(nodes, member.id(), member.raftAddress());
         }
         return take(settings, nodes);
@@ -62,12 +62,12 @@ public record Census(
             throws NodeStartException {
         // Omit the node id, so that peers do not mistake the caller for a member that has lost its
         // disk.
-        String anonymous =
+        String anonymousIntroduction =
                 new Introduction(settings.cluster(), "", false, emptyEnrollment()).text();
         try (Inquiry inquiry = new Inquiry(settings, settings.self().peer().getEndpoint())) {
-            Census census = of(inquiry.ask(nodes, anonymous), nodes, settings.nodeId());
+            Census census = of(inquiry.ask(nodes, anonymousIntroduction), nodes, settings.nodeId());
             for (int round = 1; round < ROUNDS && census.isInconclusive(); round++) {
-                census = of(inquiry.ask(nodes, anonymous), nodes, settings.nodeId());
+                census = of(inquiry.ask(nodes, anonymousIntroduction), nodes, settings.nodeId());
             }
             return census;
         }
@@ -86,11 +86,11 @@ public record Census(
         for (Map.Entry<String, Endpoint> each : nodes.entrySet()) {
             String node = each.getKey();
             Answer answer = answers.getOrDefault(node, Answer.none("no answer"));
-            Introduction found = answer.introduction();
-            if (found != null && found.enrollment().isMember()) {
+            Introduction introduction = answer.introduction();
+            if (introduction != null && introduction.enrollment().isMember()) {
                 running.add(node);
-            } else if (found != null) {
-                isSelfRunning |= found.nodeId().equals(ownId);
+            } else if (introduction != null) {
+                isSelfRunning |= introduction.nodeId().equals(ownId);
             } else if (acceptsConnection(each.getValue())) {
                 unresponsive.add(node);
             } else if (!node.startsWith(ownId + " ")) {
@@ -115,7 +115,7 @@ public record Census(
         nodes.put(id + " at " + address, Peers.endpoint(address));
     }
 
-    private static Enrollment saved(GroupSettings settings) throws NodeStartException {
+    private static Enrollment savedEnrollment(GroupSettings settings) throws NodeStartException {
         return DataDirectory.membership(
                         settings.storage().directory(),
                         settings.cluster(),

@@ -42,11 +42,11 @@ sealed interface ChangePlan {
     /**
      * Plans a change.
      *
-     * @param alive the ids of the leader and of the voters that respond to it
+     * @param aliveIds the ids of the leader and of the voters that respond to it
      */
-    static ChangePlan of(Membership current, MembershipChange change, Set<String> alive) {
+    static ChangePlan of(Membership current, MembershipChange change, Set<String> aliveIds) {
         if (change instanceof MembershipChange.Remove remove) {
-            return remove(current, remove.id(), alive);
+            return remove(current, remove.id(), aliveIds);
         }
         if (additions(current)
                 .anyMatch(add -> add.member().addresses().equals(newMember(change)))) {
@@ -61,12 +61,15 @@ sealed interface ChangePlan {
             return add(current, add.member(), List.of());
         }
         if (change instanceof MembershipChange.Replace replace) {
-            return replace(current, replace, alive);
+            return replace(current, replace, aliveIds);
         }
-        return update(current, ((MembershipChange.Update) change).member(), alive);
+        return update(current, ((MembershipChange.Update) change).member(), aliveIds);
     }
 
-    /** Whether a change is in progress. Awaited members do not count, as they may never start. */
+    /**
+     * Whether a change is in progress. New members that have not made contact yet do not count, as
+     * they may never start.
+     */
     private static boolean isBusy(Membership current) {
         return additions(current).filter(MembershipStep.Add::isAwaited).count()
                 < current.steps().size();
@@ -113,33 +116,33 @@ sealed interface ChangePlan {
     }
 
     private static ChangePlan add(
-            Membership current, MemberAddresses member, List<MembershipStep> afterwards) {
-        MemberRecord known = current.member(member.id()).orElse(null);
-        if (known != null) {
-            return known.addresses().equals(member)
+            Membership current, MemberAddresses member, List<MembershipStep> laterSteps) {
+        MemberRecord existingMember = current.member(member.id()).orElse(null);
+        if (existingMember != null) {
+            return existingMember.addresses().equals(member)
                     ? new Nothing()
                     : new Refusal(
                             "%s is already a member, at %s: choose another id, or change its addresses with \"members update\""
-                                    .formatted(known.id(), known.raftAddress()));
+                                    .formatted(existingMember.id(), existingMember.raftAddress()));
         }
         if (current.all().size() >= MAX_MEMBERS) {
             return new Refusal(
                     "the cluster has %d members, which is the limit".formatted(MAX_MEMBERS));
         }
-        String taken = addressConflict(current, member);
-        if (taken != null) {
-            return new Refusal(taken);
+        String conflict = addressConflict(current, member);
+        if (conflict != null) {
+            return new Refusal(conflict);
         }
         List<MembershipStep> steps = new ArrayList<>();
-        steps.add(new MembershipStep.Add(record(current, member, "")));
-        steps.addAll(afterwards);
+        steps.add(new MembershipStep.Add(newIncarnation(current, member, "")));
+        steps.addAll(laterSteps);
         return new Next(startingWith(current, steps), member);
     }
 
-    private static ChangePlan remove(Membership current, String id, Set<String> alive) {
-        Optional<MembershipStep.Add> added = addition(current, id);
-        if (added.isPresent()) {
-            return cancel(current, added.get());
+    private static ChangePlan remove(Membership current, String id, Set<String> aliveIds) {
+        Optional<MembershipStep.Add> addition = addition(current, id);
+        if (addition.isPresent()) {
+            return cancel(current, addition.get());
         }
         if (current.steps().contains(new MembershipStep.Remove(id))) {
             return new Nothing();
@@ -149,7 +152,7 @@ sealed interface ChangePlan {
                     "another change is under way (%s): wait until it is done"
                             .formatted(describe(current.steps())));
         }
-        String objection = objectionToRemoval(current, id, alive);
+        String objection = objectionToRemoval(current, id, aliveIds);
         return objection == null
                 ? new Next(startingWith(current, List.of(new MembershipStep.Remove(id))))
                 : new Refusal(objection);
@@ -157,7 +160,8 @@ sealed interface ChangePlan {
 
     /**
      * Cancels one addition, and the removal of the member that it was to replace. Other additions
-     * stay. A node that has shown up may have become a voter just now, so it is removed like one.
+     * stay. A node that has made contact may have just become a voter, so it is removed like a
+     * voter.
      */
     private static ChangePlan cancel(Membership current, MembershipStep.Add add) {
         MembershipStep removal = new MembershipStep.Remove(add.member().id());
@@ -165,10 +169,10 @@ sealed interface ChangePlan {
             return new Next(without(current, add));
         }
         List<MembershipStep> steps = new ArrayList<>(current.steps());
-        int at = steps.indexOf(add);
-        steps.remove(at);
-        if (at < steps.size() && steps.get(at) instanceof MembershipStep.Remove) {
-            steps.remove(at);
+        int index = steps.indexOf(add);
+        steps.remove(index);
+        if (index < steps.size() && steps.get(index) instanceof MembershipStep.Remove) {
+            steps.remove(index);
         }
         steps.add(0, removal);
         List<MemberRecord> voters = new ArrayList<>(current.voters());
@@ -178,72 +182,76 @@ sealed interface ChangePlan {
     }
 
     private static ChangePlan replace(
-            Membership current, MembershipChange.Replace replace, Set<String> alive) {
+            Membership current, MembershipChange.Replace replace, Set<String> aliveIds) {
         String id = replace.id();
-        MemberAddresses by = replace.by();
-        Optional<MembershipStep.Add> awaited = addition(current, id);
-        if (awaited.isPresent()) {
-            return by.id().equals(id)
-                    ? update(current, by, alive)
-                    : replaceAwaited(without(current, awaited.get()), by);
+        MemberAddresses replacement = replace.by();
+        Optional<MembershipStep.Add> pendingAddition = addition(current, id);
+        if (pendingAddition.isPresent()) {
+            return replacement.id().equals(id)
+                    ? update(current, replacement, aliveIds)
+                    : replaceAwaited(without(current, pendingAddition.get()), replacement);
         }
-        MemberRecord old = current.voter(id).orElse(null);
-        if (old == null) {
-            MemberRecord successor = current.voter(by.id()).orElse(null);
-            return successor != null && successor.addresses().equals(by)
+        MemberRecord oldMember = current.voter(id).orElse(null);
+        if (oldMember == null) {
+            MemberRecord successor = current.voter(replacement.id()).orElse(null);
+            return successor != null && successor.addresses().equals(replacement)
                     ? new Nothing()
                     : new Refusal(noMember(current, id));
         }
-        if (!by.id().equals(id)) {
-            ChangePlan plan = add(current, by, List.of(new MembershipStep.Remove(id)));
-            return plan instanceof Nothing ? remove(current, id, alive) : plan;
+        if (!replacement.id().equals(id)) {
+            ChangePlan plan = add(current, replacement, List.of(new MembershipStep.Remove(id)));
+            return plan instanceof Nothing ? remove(current, id, aliveIds) : plan;
         }
-        if (alive.contains(id)) {
+        if (aliveIds.contains(id)) {
             return new Refusal(
                     "%s is still running with its data: stop it first if its disk is to be replaced"
                             .formatted(id));
         }
-        return removeAndAdd(current, old, record(current, by, ""), alive);
+        return removeAndAdd(current, oldMember, newIncarnation(current, replacement, ""), aliveIds);
     }
 
-    private static ChangePlan replaceAwaited(Membership rest, MemberAddresses by) {
-        ChangePlan plan = add(rest, by, List.of());
+    private static ChangePlan replaceAwaited(Membership rest, MemberAddresses replacement) {
+        ChangePlan plan = add(rest, replacement, List.of());
         return plan instanceof Nothing ? new Next(rest) : plan;
     }
 
     private static ChangePlan update(
-            Membership current, MemberAddresses member, Set<String> alive) {
-        String taken = addressConflict(current, member);
-        if (taken != null) {
-            return new Refusal(taken);
+            Membership current, MemberAddresses member, Set<String> aliveIds) {
+        String conflict = addressConflict(current, member);
+        if (conflict != null) {
+            return new Refusal(conflict);
         }
-        Optional<MembershipStep.Add> awaited = addition(current, member.id());
-        if (awaited.isPresent()) {
+        Optional<MembershipStep.Add> pendingAddition = addition(current, member.id());
+        if (pendingAddition.isPresent()) {
             return new Next(
                     startingWith(
-                            without(current, awaited.get()),
-                            List.of(new MembershipStep.Add(record(current, member, "")))));
+                            without(current, pendingAddition.get()),
+                            List.of(new MembershipStep.Add(newIncarnation(current, member, "")))));
         }
-        MemberRecord old = current.voter(member.id()).orElse(null);
-        if (old == null) {
+        MemberRecord oldMember = current.voter(member.id()).orElse(null);
+        if (oldMember == null) {
             return new Refusal(noMember(current, member.id()));
         }
-        if (old.addresses().equals(member)) {
+        if (oldMember.addresses().equals(member)) {
             return new Nothing();
         }
-        if (!old.raftAddress().equals(member.raft())) {
-            return removeAndAdd(current, old, record(current, member, old.disk()), alive);
+        if (!oldMember.raftAddress().equals(member.raft())) {
+            return removeAndAdd(
+                    current,
+                    oldMember,
+                    newIncarnation(current, member, oldMember.disk()),
+                    aliveIds);
         }
         List<MemberRecord> voters =
                 current.voters().stream()
                         .map(
                                 voter ->
-                                        voter.equals(old)
+                                        voter.equals(oldMember)
                                                 ? new MemberRecord(
-                                                        old.id(),
-                                                        old.disk(),
-                                                        old.incarnation(),
-                                                        old.raftAddress(),
+                                                        oldMember.id(),
+                                                        oldMember.disk(),
+                                                        oldMember.incarnation(),
+                                                        oldMember.raftAddress(),
                                                         member.client())
                                                 : voter)
                         .toList();
@@ -254,8 +262,8 @@ sealed interface ChangePlan {
 
     /** Plans to remove a voter and add it back with a different disk or address. */
     private static ChangePlan removeAndAdd(
-            Membership current, MemberRecord old, MemberRecord next, Set<String> alive) {
-        String objection = objectionToRemoval(current, old.id(), alive);
+            Membership current, MemberRecord oldMember, MemberRecord next, Set<String> aliveIds) {
+        String objection = objectionToRemoval(current, oldMember.id(), aliveIds);
         if (objection == null) {
             objection = addressConflict(current, next.addresses());
         }
@@ -264,13 +272,13 @@ sealed interface ChangePlan {
                         startingWith(
                                 current,
                                 List.of(
-                                        new MembershipStep.Remove(old.id()),
+                                        new MembershipStep.Remove(oldMember.id()),
                                         new MembershipStep.Add(next))))
                 : new Refusal(objection);
     }
 
     private static @Nullable String objectionToRemoval(
-            Membership current, String id, Set<String> alive) {
+            Membership current, String id, Set<String> aliveIds) {
         if (current.voter(id).isEmpty()) {
             return noMember(current, id);
         }
@@ -278,18 +286,18 @@ sealed interface ChangePlan {
         if (remaining == 0) {
             return "%s is the only member: add another one first".formatted(id);
         }
-        List<String> dead =
+        List<String> deadVoters =
                 current.voters().stream()
                         .map(MemberRecord::id)
-                        .filter(voter -> !voter.equals(id) && !alive.contains(voter))
+                        .filter(voter -> !voter.equals(id) && !aliveIds.contains(voter))
                         .toList();
-        return remaining - dead.size() > remaining / 2
+        return remaining - deadVoters.size() > remaining / 2
                 ? null
                 : "without %s there would be no majority, as %s %s first"
                         .formatted(
                                 id,
-                                String.join(" and ", dead),
-                                dead.size() == 1
+                                String.join(" and ", deadVoters),
+                                deadVoters.size() == 1
                                         ? "does not answer: start it"
                                         : "do not answer: start them");
     }
@@ -309,8 +317,10 @@ sealed interface ChangePlan {
                     .formatted(member.id(), member.raft());
         }
         for (MemberRecord other : current.all()) {
-            List<String> taken = List.of(other.raftAddress(), other.clientAddress());
-            boolean isTaken = taken.contains(member.raft()) || taken.contains(member.client());
+            List<String> usedAddresses = List.of(other.raftAddress(), other.clientAddress());
+            boolean isTaken =
+                    usedAddresses.contains(member.raft())
+                            || usedAddresses.contains(member.client());
             if (isTaken && !other.id().equals(member.id())) {
                 return "%s already has one of the addresses %s and %s: give each member its own"
                         .formatted(other.id(), member.raft(), member.client());
@@ -319,7 +329,8 @@ sealed interface ChangePlan {
         return null;
     }
 
-    private static MemberRecord record(Membership current, MemberAddresses member, String disk) {
+    private static MemberRecord newIncarnation(
+            Membership current, MemberAddresses member, String disk) {
         return new MemberRecord(
                 member.id(), disk, current.lastIncarnation() + 1, member.raft(), member.client());
     }

@@ -27,7 +27,7 @@ final class ClientAddressGuard {
     private final String nodeId;
     private final Consumer<String> transferLeadership;
 
-    private String logged = "";
+    private String loggedMismatch = "";
     private long lastAttemptTerm;
     private long lastAttemptNanos;
     private int attempts;
@@ -43,7 +43,7 @@ final class ClientAddressGuard {
     }
 
     /**
-     * Logs an address mismatch once, and transfers leadership while it lasts.
+     * Logs an address mismatch once, and transfers leadership while the mismatch lasts.
      *
      * @param term the term in which this node leads, or 0
      * @return whether to check again soon
@@ -54,8 +54,8 @@ final class ClientAddressGuard {
                         .filter(ClusterHealth::hasAddressMismatch)
                         .map(ClusterHealth::addressMismatch)
                         .orElse("");
-        if (!mismatch.equals(logged)) {
-            logged = mismatch;
+        if (!mismatch.equals(loggedMismatch)) {
+            loggedMismatch = mismatch;
             if (mismatch.isEmpty()) {
                 LOG.info("The cluster now has the configured client address of {}", nodeId);
             } else {
@@ -65,7 +65,7 @@ final class ClientAddressGuard {
         if (mismatch.isEmpty() || term == 0) {
             return false;
         }
-        List<String> successors = eligible(members, nodeId);
+        List<String> successors = eligibleLeaders(members, nodeId);
         if (!successors.isEmpty()
                 && (term != lastAttemptTerm || nowNanos - lastAttemptNanos >= RETRY_NANOS)) {
             lastAttemptTerm = term;
@@ -79,30 +79,35 @@ final class ClientAddressGuard {
      * Returns a reason to refuse the update if it would leave no voter that clients are sure to
      * reach as leader.
      */
-    static Optional<String> objectionToUpdate(List<MemberView> members, MemberAddresses updated) {
-        if (new ClusterHealth(members).voters() < 2 || !eligible(members, updated.id()).isEmpty()) {
+    static Optional<String> objectionToUpdate(
+            List<MemberView> members, MemberAddresses newAddresses) {
+        if (new ClusterHealth(members).voters() < 2
+                || !eligibleLeaders(members, newAddresses.id()).isEmpty()) {
             return Optional.empty();
         }
-        return find(members, updated.id())
+        return find(members, newAddresses.id())
                 .map(MemberView::configuredClient)
                 .filter(
                         configured ->
                                 !configured.isEmpty()
-                                        && !configured.equalsIgnoreCase(updated.client()))
+                                        && !configured.equalsIgnoreCase(newAddresses.client()))
                 .map(
                         configured ->
                                 ("%s has the client address %s in its own \"members\", not %s, and no other voter could lead in its place:"
                                                 + " restart it with the new address first")
-                                        .formatted(updated.id(), configured, updated.client()));
+                                        .formatted(
+                                                newAddresses.id(),
+                                                configured,
+                                                newAddresses.client()));
     }
 
     /** Returns the other voters that may lead. */
-    private static List<String> eligible(List<MemberView> members, String except) {
+    private static List<String> eligibleLeaders(List<MemberView> members, String excludedId) {
         return members.stream()
                 .filter(member -> member.member().state() == MemberState.VOTER)
                 .filter(member -> member.isReachable() && !ClusterHealth.hasAddressMismatch(member))
                 .map(member -> member.member().addresses().id())
-                .filter(id -> !id.equals(except))
+                .filter(id -> !id.equals(excludedId))
                 .toList();
     }
 

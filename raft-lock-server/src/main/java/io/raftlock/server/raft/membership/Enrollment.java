@@ -99,7 +99,7 @@ record Enrollment(
                 .anyMatch(member -> member.id().equals(id) && member.disk().equals(disk));
     }
 
-    /** Whether both have the same members at the same addresses. */
+    /** Whether this enrollment and {@code other} have the same members at the same addresses. */
     boolean hasSameAddresses(Enrollment other) {
         return addresses().equals(other.addresses());
     }
@@ -113,6 +113,7 @@ record Enrollment(
         return member.id() + " " + member.raftAddress();
     }
 
+    /** Returns a copy with the given state, cluster id and members. */
     Enrollment as(State next, String nextCluster, List<MemberRecord> nextMembers) {
         return new Enrollment(next, disk, nextCluster, version, nextMembers, origin);
     }
@@ -162,16 +163,16 @@ record Enrollment(
         if (!text.startsWith(FORMAT + "\n") || end < 0) {
             throw new IllegalArgumentException("it does not begin with " + FORMAT);
         }
-        String summed = text.substring(0, end);
-        if (!text.substring(end + CHECKSUM.length()).strip().equals(checksum(summed))) {
+        String content = text.substring(0, end);
+        if (!text.substring(end + CHECKSUM.length()).strip().equals(checksum(content))) {
             throw new IllegalArgumentException("its checksum does not match");
         }
         Map<String, String> fields = new HashMap<>();
         List<MemberRecord> members = new ArrayList<>();
-        for (String line : summed.lines().toList()) {
-            int equals = line.indexOf('=');
-            String key = line.substring(0, Math.max(equals, 0));
-            String value = line.substring(equals + 1);
+        for (String line : content.lines().toList()) {
+            int separator = line.indexOf('=');
+            String key = line.substring(0, Math.max(separator, 0));
+            String value = line.substring(separator + 1);
             if (key.equals("member")) {
                 members.add(member(value.split(" ", -1)));
             } else {
@@ -206,8 +207,8 @@ record Enrollment(
     private static long number(String text) {
         try {
             return Long.parseLong(text);
-        } catch (NumberFormatException wrong) {
-            throw new IllegalArgumentException("\"" + text + "\" is not a number", wrong);
+        } catch (NumberFormatException cause) {
+            throw new IllegalArgumentException("\"" + text + "\" is not a number", cause);
         }
     }
 

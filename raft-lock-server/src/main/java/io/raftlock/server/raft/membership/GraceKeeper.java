@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Restarts the restore grace period whenever the old cluster may have served clients: when a leader
+ * Restarts the restore grace period, during which a restored cluster grants no locks. This is
+ * needed whenever the old cluster (its <i>predecessor</i>) may have served clients: when a leader
  * takes over, since no leader was watching until then, and when a node of the old cluster responds.
- * Each restart also raises the token base above any token issued so far by any cluster.
+ * Each restart also raises future fencing tokens above any token issued so far by any cluster.
  * Thread-safe; the work runs on the executor.
  */
 public final class GraceKeeper {
@@ -29,8 +30,8 @@ public final class GraceKeeper {
 
     // Guarded by this.
     private boolean hasMetPredecessor;
-    private long metNanos;
-    private long loggedNanos = System.nanoTime() - LOG_INTERVAL_NANOS;
+    private long lastContactNanos;
+    private long lastLogNanos = System.nanoTime() - LOG_INTERVAL_NANOS;
 
     /**
      * Creates a keeper that listens to the registry for nodes of the old cluster.
@@ -46,7 +47,7 @@ public final class GraceKeeper {
         this.log = log;
         this.tokenFloor = tokenFloor;
         this.executor = executor;
-        registry.onPredecessor(this::metPredecessor);
+        registry.onPredecessor(this::onPredecessorContact);
     }
 
     /** Called when this node has become the leader and accepts proposals. */
@@ -55,7 +56,7 @@ public final class GraceKeeper {
                 () -> {
                     if (isInGracePeriod()
                             || (registry.awaitsMembers() && hasJustMetPredecessor())) {
-                        restart();
+                        restartGracePeriod();
                     }
                     saveEpoch();
                 });
@@ -66,15 +67,15 @@ public final class GraceKeeper {
         execute(this::saveEpoch);
     }
 
-    private void metPredecessor(String nodeId) {
+    private void onPredecessorContact(String nodeId) {
         synchronized (this) {
             hasMetPredecessor = true;
-            metNanos = System.nanoTime();
+            lastContactNanos = System.nanoTime();
         }
         execute(
                 () -> {
                     if (log.isLeading() && isInGracePeriod()) {
-                        restart();
+                        restartGracePeriod();
                         warn(nodeId);
                     }
                 });
@@ -82,7 +83,8 @@ public final class GraceKeeper {
 
     private synchronized boolean hasJustMetPredecessor() {
         return hasMetPredecessor
-                && System.nanoTime() - metNanos < TimeUnit.MILLISECONDS.toNanos(graceMillis());
+                && System.nanoTime() - lastContactNanos
+                        < TimeUnit.MILLISECONDS.toNanos(graceMillis());
     }
 
     private boolean isInGracePeriod() {
@@ -93,7 +95,7 @@ public final class GraceKeeper {
         return registry.enrollment().origin().graceMillis();
     }
 
-    private void restart() {
+    private void restartGracePeriod() {
         // A cluster restored by an older version has no recorded duration, and may be unable to
         // decode the command.
         if (graceMillis() > 0) {
@@ -109,8 +111,8 @@ public final class GraceKeeper {
     }
 
     private synchronized void warn(String nodeId) {
-        if (System.nanoTime() - loggedNanos >= LOG_INTERVAL_NANOS) {
-            loggedNanos = System.nanoTime();
+        if (System.nanoTime() - lastLogNanos >= LOG_INTERVAL_NANOS) {
+            lastLogNanos = System.nanoTime();
             LOG.warn(
                     "The grace period starts again, because node {} is still running with the data"
                             + " of another cluster: stop it, and start it with an empty data"

@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 /**
  * Makes a node a member before its engine starts: it asks the peers repeatedly, and follows {@link
  * Bootstrap}. Before it is invited, a new node saves nothing but its disk id. Used by the thread
- * that starts the node, except for the registry.
+ * that starts the node; only the {@link #registry()} is shared with other threads.
  */
 public final class Joining {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
@@ -48,19 +48,19 @@ public final class Joining {
     private final Path root;
     private final MemberRegistry registry;
     private final Runnable onWaiting;
-    private @Nullable DataDirectory opened;
+    private @Nullable DataDirectory openDirectory;
     private List<Answer> firstAnswers = List.of();
     private String loggedWait = "";
-    private long loggedNanos;
+    private long lastLogNanos;
 
     /**
      * Reads the node's enrollment; writes nothing.
      *
-     * @param removed called when the node learns that it was removed from its cluster, or that the
-     *     cluster was superseded
+     * @param onRemoved called when the node learns that it was removed from its cluster, or that
+     *     the cluster was superseded
      * @param onWaiting called repeatedly while the node waits for other members
      */
-    public Joining(GroupSettings settings, Runnable removed, Runnable onWaiting)
+    public Joining(GroupSettings settings, Runnable onRemoved, Runnable onWaiting)
             throws NodeStartException {
         this.settings = settings;
         this.onWaiting = onWaiting;
@@ -72,7 +72,7 @@ public final class Joining {
                         settings.mayBootstrap(),
                         readEnrollment(),
                         this::save,
-                        removed);
+                        onRemoved);
     }
 
     public MemberRegistry registry() {
@@ -80,7 +80,7 @@ public final class Joining {
     }
 
     private Enrollment readEnrollment() throws NodeStartException {
-        List<MemberRecord> configured =
+        List<MemberRecord> configuredMembers =
                 settings.members().stream()
                         .map(
                                 member ->
@@ -91,22 +91,26 @@ public final class Joining {
                                                 member.raftAddress(),
                                                 member.clientAddress()))
                         .toList();
-        Enrollment fresh = new Enrollment(State.EMPTY, Enrollment.randomId(), "", configured);
+        Enrollment newEnrollment =
+                new Enrollment(State.EMPTY, Enrollment.randomId(), "", configuredMembers);
         Optional<Enrollment> saved = savedEnrollment();
         if (saved.isPresent()) {
-            Enrollment known = saved.get();
-            if (known.state() == State.WAITING) {
-                return new Enrollment(State.WAITING, known.disk(), "", configured);
+            Enrollment storedEnrollment = saved.get();
+            if (storedEnrollment.state() == State.WAITING) {
+                return new Enrollment(
+                        State.WAITING, storedEnrollment.disk(), "", configuredMembers);
             }
-            if (known.state() == State.REMOVED) {
+            if (storedEnrollment.state() == State.REMOVED) {
                 throw StartErrors.forGood(StartErrors.removed(settings));
             }
-            if (known.state() == State.SUPERSEDED) {
+            if (storedEnrollment.state() == State.SUPERSEDED) {
                 throw StartErrors.forGood(StartErrors.superseded(settings));
             }
-            return known.isMember() || known.hasSameAddresses(fresh) ? known : fresh;
+            return storedEnrollment.isMember() || storedEnrollment.hasSameAddresses(newEnrollment)
+                    ? storedEnrollment
+                    : newEnrollment;
         }
-        return DataDirectory.hasVoted(root) ? ofOldVersion(fresh) : fresh;
+        return DataDirectory.hasVoted(root) ? ofOldVersion(newEnrollment) : newEnrollment;
     }
 
     private Optional<Enrollment> savedEnrollment() throws NodeStartException {
@@ -118,41 +122,41 @@ public final class Joining {
      * Returns the enrollment of a node whose cluster predates disk and cluster ids. Each member
      * generates its own disk id, and the members then exchange them.
      */
-    private Enrollment ofOldVersion(Enrollment fresh) {
+    private Enrollment ofOldVersion(Enrollment newEnrollment) {
         String self = settings.nodeId();
         List<MemberRecord> members =
-                fresh.members().stream()
+                newEnrollment.members().stream()
                         .map(
                                 member ->
                                         member.id().equals(self)
-                                                ? member.withDisk(fresh.disk())
+                                                ? member.withDisk(newEnrollment.disk())
                                                 : member)
                         .toList();
         // Only one member generates the cluster id, so that all agree on it.
-        String cluster = Bootstrap.isFirst(self, fresh) ? Enrollment.randomId() : "";
-        return fresh.as(State.MEMBER, cluster, members);
+        String cluster = Bootstrap.isFirst(self, newEnrollment) ? Enrollment.randomId() : "";
+        return newEnrollment.as(State.MEMBER, cluster, members);
     }
 
     private void save(Enrollment enrollment) throws IOException, NodeStartException {
-        DataDirectory own = directory();
+        DataDirectory dataDirectory = directory();
         // The directory was not locked while the node waited.
         if (!registry.enrollment().isMember() && DataDirectory.hasVoted(root)) {
             throw StartErrors.noLongerEmpty(settings);
         }
-        own.saveMembership(enrollment.text());
+        dataDirectory.saveMembership(enrollment.text());
     }
 
     private synchronized DataDirectory directory() throws NodeStartException {
-        if (opened == null) {
-            opened = DataDirectory.open(root, settings.cluster(), settings.nodeId());
+        if (openDirectory == null) {
+            openDirectory = DataDirectory.open(root, settings.cluster(), settings.nodeId());
         }
-        return opened;
+        return openDirectory;
     }
 
     /** Closes the data directory if it is open. */
     public synchronized void close() {
-        if (opened != null) {
-            opened.close();
+        if (openDirectory != null) {
+            openDirectory.close();
         }
     }
 
@@ -160,14 +164,14 @@ public final class Joining {
      * Waits until the node has durably become a member, and returns its data directory. The node
      * may turn out to be {@linkplain MemberRegistry#isSuperseded superseded}.
      *
-     * @param port the Raft server, which serves only introductions in the meantime
+     * @param server the Raft server, which serves only introductions in the meantime
      * @param isStopped returns whether to give up
      * @throws NodeStartException if the node must not become a member, or is stopped
      */
-    public DataDirectory join(NettyRpcServer port, BooleanSupplier isStopped)
+    public DataDirectory join(NettyRpcServer server, BooleanSupplier isStopped)
             throws NodeStartException {
         if (!registry.enrollment().isMember()) {
-            port.init(null);
+            server.init(null);
             try (Inquiry inquiry = inquiry()) {
                 bootstrap(inquiry, isStopped);
             } catch (IOException failure) {
@@ -176,32 +180,32 @@ public final class Joining {
         }
         // Lock the directory first, so that a second process using it is refused for that reason,
         // whatever its address.
-        DataDirectory own = directory();
+        DataDirectory dataDirectory = directory();
         firstAnswers.forEach(answer -> answer.ifIntroduced(registry::meet));
         if (registry.enrollment().isMember()
                 && registry.enrollment().version() > 0
                 && !isAtKnownAddress()) {
             findNewAddress(isStopped);
         }
-        return own;
+        return dataDirectory;
     }
 
     /**
-     * Introduces this node to the others before its engine starts, so that members of a replaced
-     * cluster cannot elect a leader first. A running member of the same cluster has already made
-     * this check, so its answer ends the wait for silent nodes. Writes nothing: {@link #join} acts
-     * on the answers.
+     * Asks the other nodes whether a restored cluster has replaced this one. This happens before
+     * the engine starts, so that members of a replaced cluster cannot elect a leader first. A
+     * running member of the same cluster has already made this check, so its answer ends the wait
+     * for silent nodes. Writes nothing: {@link #join} acts on the answers.
      *
      * <p>Must be called before the node binds its port. A bound port does not respond until the
      * engine runs, so nodes that start together would wait for each other.
      */
     public void lookForSuccessor() throws NodeStartException {
-        Enrollment own = registry.enrollment();
+        Enrollment ownEnrollment = registry.enrollment();
         Map<String, Endpoint> nodes = new HashMap<>(others());
-        own.members().stream()
+        ownEnrollment.members().stream()
                 .filter(member -> !member.id().equals(settings.nodeId()))
                 .forEach(member -> nodes.put(member.id(), Peers.endpoint(member.raftAddress())));
-        if (!own.isMember() || nodes.isEmpty()) {
+        if (!ownEnrollment.isMember() || nodes.isEmpty()) {
             return;
         }
         try (Inquiry inquiry = inquiry()) {
@@ -210,7 +214,8 @@ public final class Joining {
                             inquiry.askUntil(
                                             nodes,
                                             registry.own(),
-                                            answer -> answer.isFromMemberOf(own.cluster()))
+                                            answer ->
+                                                    answer.isFromMemberOf(ownEnrollment.cluster()))
                                     .values());
         }
     }
@@ -286,15 +291,15 @@ public final class Joining {
 
     /**
      * Checks the configured members against the log, unless membership is replicated. Also saves
-     * the enrollment if the directory comes from a version that did not.
+     * the enrollment if the directory comes from a version that saved none.
      *
      * @throws NodeStartException if this node is not in the log
      */
-    public void checkMembers(Set<String> inLog) throws NodeStartException {
+    public void checkMembers(Set<String> votersInLog) throws NodeStartException {
         if (registry.enrollment().version() == 0) {
             MemberCheck.check(
                     settings,
-                    inLog,
+                    votersInLog,
                     registry.enrollment()
                             .member(settings.nodeId())
                             .map(MemberRecord::raftAddress)
@@ -314,12 +319,13 @@ public final class Joining {
         Bootstrap bootstrap =
                 new Bootstrap(settings.nodeId(), Enrollment::randomId, settings.mayBootstrap());
         while (!registry.enrollment().isMember() && !registry.isSuperseded()) {
-            Enrollment own = registry.enrollment();
-            Step step = bootstrap.next(own, inquiry.ask(othersAndClaimant(), registry.own()));
+            Enrollment ownEnrollment = registry.enrollment();
+            Step step =
+                    bootstrap.next(ownEnrollment, inquiry.ask(othersAndClaimant(), registry.own()));
             if (step instanceof Step.Join join) {
-                registry.become(own, join.member());
+                registry.become(ownEnrollment, join.member());
             } else if (step instanceof Step.Invite invite) {
-                registry.become(own, invite.draft());
+                registry.become(ownEnrollment, invite.draft());
                 Map<String, Answer> unused = inquiry.ask(others(), registry.invitation());
             } else if (step instanceof Step.Refuse refusal) {
                 throw StartErrors.lostDisk(settings, refusal.member());
@@ -331,12 +337,14 @@ public final class Joining {
             } else if (step instanceof Step.AwaitCluster) {
                 logWait(noClusterMessage());
                 pause(isStopped);
-            } else if (step instanceof Step.AwaitAddition awaited) {
-                registry.become(own, own.as(State.WAITING, "", own.members()));
+            } else if (step instanceof Step.AwaitAddition addition) {
+                registry.become(
+                        ownEnrollment,
+                        ownEnrollment.as(State.WAITING, "", ownEnrollment.members()));
                 logWait(
-                        awaited.expectedAt().isEmpty()
+                        addition.expectedAt().isEmpty()
                                 ? notAddedMessage()
-                                : awaitedMessage(awaited.expectedAt()));
+                                : awaitedMessage(addition.expectedAt()));
                 pause(isStopped);
             }
         }
@@ -378,8 +386,8 @@ public final class Joining {
     }
 
     /**
-     * Returns the configured peers and any member that has claimed this node. A cluster that has
-     * grown or moved may run on nodes missing from the configuration.
+     * Returns the configured peers and any member that has called and listed this node in its
+     * cluster. A cluster that has grown or moved may run on nodes missing from the configuration.
      */
     private Map<String, Endpoint> othersAndClaimant() {
         Map<String, Endpoint> nodes = new HashMap<>(others());
@@ -392,13 +400,13 @@ public final class Joining {
         return nodes;
     }
 
-    private void logWait(String what) {
+    private void logWait(String message) {
         onWaiting.run();
-        boolean isNew = !what.equals(loggedWait);
-        if (isNew || System.nanoTime() - loggedNanos >= LOG_INTERVAL.toNanos()) {
-            LOG.info(what);
-            loggedWait = what;
-            loggedNanos = System.nanoTime();
+        boolean isNew = !message.equals(loggedWait);
+        if (isNew || System.nanoTime() - lastLogNanos >= LOG_INTERVAL.toNanos()) {
+            LOG.info(message);
+            loggedWait = message;
+            lastLogNanos = System.nanoTime();
         }
     }
 

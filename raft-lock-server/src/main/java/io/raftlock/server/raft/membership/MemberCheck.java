@@ -18,30 +18,33 @@ final class MemberCheck {
     /**
      * Logs a warning for each difference.
      *
-     * @param inLog the member addresses in the log, which are authoritative
-     * @param known this node's address when it became a member, or empty
+     * @param addressesInLog the member addresses in the log, which are authoritative
+     * @param originalAddress this node's address when it became a member, or empty
      * @throws NodeStartException if this node is not in the log, as its peers would ignore it
      */
-    static void check(GroupSettings settings, Set<String> inLog, String known)
+    static void check(GroupSettings settings, Set<String> addressesInLog, String originalAddress)
             throws NodeStartException {
-        List<String> configured =
+        List<String> configuredAddresses =
                 settings.members().stream().map(member -> member.peer().toString()).toList();
-        List<String> notConfigured =
-                inLog.stream().filter(at -> !configured.contains(at)).sorted().toList();
-        String own = settings.self().peer().toString();
-        if (!inLog.contains(own)) {
+        List<String> unlistedAddresses =
+                addressesInLog.stream()
+                        .filter(at -> !configuredAddresses.contains(at))
+                        .sorted()
+                        .toList();
+        String ownAddress = settings.self().peer().toString();
+        if (!addressesInLog.contains(ownAddress)) {
             throw new NodeStartException(
                     ("\"members\" has node %s at %s, but the cluster's log has it at %s: restore"
                                     + " that address in the configurations of all nodes")
                             .formatted(
                                     settings.nodeId(),
-                                    own,
-                                    inLog.contains(known)
-                                            ? known
-                                            : "one of " + String.join(", ", notConfigured)));
+                                    ownAddress,
+                                    addressesInLog.contains(originalAddress)
+                                            ? originalAddress
+                                            : "one of " + String.join(", ", unlistedAddresses)));
         }
         for (Member member : settings.members()) {
-            if (!inLog.contains(member.peer().toString())) {
+            if (!addressesInLog.contains(member.peer().toString())) {
                 LOG.warn(
                         "\"members\" has {} at {}, which is not a member of this cluster: changing"
                                 + " the list adds no member",
@@ -49,7 +52,7 @@ final class MemberCheck {
                         member.peer());
             }
         }
-        for (String address : notConfigured) {
+        for (String address : unlistedAddresses) {
             LOG.warn(
                     "This cluster has a member at {}, which is missing in \"members\": correct the"
                             + " list, as it tells clients where the leader is",

@@ -44,12 +44,12 @@ public final class MemberRegistry implements Introductions {
         void save(Enrollment enrollment) throws IOException, NodeStartException;
     }
 
-    private final String group;
+    private final String clusterName;
     private final String nodeId;
     private final boolean mayBootstrap;
     private final Disk disk;
     private final Runnable onRemoved;
-    private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
+    private final AtomicLong lastLogNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
 
     /**
      * Written under this object's lock, which is held while saving; read by any thread without it.
@@ -70,13 +70,13 @@ public final class MemberRegistry implements Introductions {
      *     that the cluster was superseded
      */
     MemberRegistry(
-            String group,
+            String clusterName,
             String nodeId,
             boolean mayBootstrap,
             Enrollment enrollment,
             Disk disk,
             Runnable onRemoved) {
-        this.group = group;
+        this.clusterName = clusterName;
         this.nodeId = nodeId;
         this.mayBootstrap = mayBootstrap;
         this.enrollment = enrollment;
@@ -90,8 +90,8 @@ public final class MemberRegistry implements Introductions {
 
     /** Returns the random id of the node's cluster, or an empty string if it is not known. */
     public String clusterId() {
-        Enrollment own = enrollment;
-        return own.isMember() ? own.cluster() : "";
+        Enrollment ownEnrollment = enrollment;
+        return ownEnrollment.isMember() ? ownEnrollment.cluster() : "";
     }
 
     /** Whether the node knows its cluster id, and so recognises nodes of other clusters. */
@@ -117,16 +117,19 @@ public final class MemberRegistry implements Introductions {
         predecessorListener = listener;
     }
 
-    /** Saves the cluster's token base if it has increased. May block on disk I/O. */
+    /** Saves the cluster's {@link Origin#epoch} if it has increased. May block on disk I/O. */
     synchronized void raiseEpoch(long epoch) {
         if (enrollment.isMember() && epoch > enrollment.origin().epoch()) {
             boolean unused = save(enrollment.with(enrollment.origin().withEpochAtLeast(epoch)));
         }
     }
 
-    /** Handles a peer whose cluster is the successor or predecessor of this one. */
+    /**
+     * Stops this node if the peer's cluster has replaced this cluster. In the opposite case,
+     * notifies the {@link #onPredecessor} listener.
+     */
     void meet(Introduction peer) {
-        switch (Relation.of(new Introduction(group, nodeId, false, enrollment), peer)) {
+        switch (Relation.of(new Introduction(clusterName, nodeId, false, enrollment), peer)) {
             case SUCCESSOR -> supersede(peer.nodeId());
             case PREDECESSOR -> predecessorListener.accept(peer.nodeId());
             case NONE -> {}
@@ -189,10 +192,10 @@ public final class MemberRegistry implements Introductions {
      * complete.
      */
     public Membership saved() {
-        Enrollment last = enrollment;
-        return last.version() == 0
+        Enrollment ownEnrollment = enrollment;
+        return ownEnrollment.version() == 0
                 ? Membership.UNKNOWN
-                : new Membership(SAVED_VERSION, 0, last.members(), List.of());
+                : new Membership(SAVED_VERSION, 0, ownEnrollment.members(), List.of());
     }
 
     /** Adopts the replicated membership if it is newer. May block on disk I/O. */
@@ -202,24 +205,24 @@ public final class MemberRegistry implements Introductions {
 
     /** Adopts a peer's membership if it is newer and the peer belongs to this cluster. */
     void learnMembersOf(Introduction peer) {
-        Enrollment theirs = peer.enrollment();
-        if (theirs.isMember() && !isOfAnotherCluster(peer)) {
-            learnMembers(theirs.version(), theirs.members());
-            if (theirs.origin().epoch() > enrollment.origin().epoch()
-                    && theirs.cluster().equals(enrollment.cluster())) {
-                raiseEpoch(theirs.origin().epoch());
+        Enrollment peerEnrollment = peer.enrollment();
+        if (peerEnrollment.isMember() && !isOfAnotherCluster(peer)) {
+            learnMembers(peerEnrollment.version(), peerEnrollment.members());
+            if (peerEnrollment.origin().epoch() > enrollment.origin().epoch()
+                    && peerEnrollment.cluster().equals(enrollment.cluster())) {
+                raiseEpoch(peerEnrollment.origin().epoch());
             }
         }
     }
 
     /** Returns the invitation to the cluster that this node is bootstrapping. */
     String invitation() {
-        return new Introduction(group, nodeId, true, enrollment).text();
+        return new Introduction(clusterName, nodeId, true, enrollment).text();
     }
 
     @Override
     public String own() {
-        return new Introduction(group, nodeId, false, enrollment).text();
+        return new Introduction(clusterName, nodeId, false, enrollment).text();
     }
 
     @Override
@@ -227,7 +230,7 @@ public final class MemberRegistry implements Introductions {
         try {
             Introduction peer = introduction.isEmpty() ? null : Introduction.parse(introduction);
             if (peer != null && peer.isInvitation()) {
-                accept(peer);
+                acceptInvitation(peer);
             } else if (peer != null && isClaimedBy(peer)) {
                 claimant = peer;
             }
@@ -252,12 +255,13 @@ public final class MemberRegistry implements Introductions {
     }
 
     private boolean isClaimedBy(Introduction peer) {
-        Enrollment own = enrollment;
-        return !own.isMember()
+        Enrollment ownEnrollment = enrollment;
+        return !ownEnrollment.isMember()
                 && peer.enrollment().isMember()
-                && peer.group().equals(group)
+                && peer.group().equals(clusterName)
                 && Relation.isListed(
-                        new Introduction(group, nodeId, false, own), peer.enrollment());
+                        new Introduction(clusterName, nodeId, false, ownEnrollment),
+                        peer.enrollment());
     }
 
     /**
@@ -269,11 +273,11 @@ public final class MemberRegistry implements Introductions {
     }
 
     /** Saves the invitation before it is answered; if that fails, the node is not invited. */
-    private synchronized void accept(Introduction inviter) {
+    private synchronized void acceptInvitation(Introduction inviter) {
         Enrollment draft = inviter.enrollment();
         if (!mayBootstrap
                 || !enrollment.hasSeenNoCluster()
-                || !inviter.group().equals(group)
+                || !inviter.group().equals(clusterName)
                 || !Bootstrap.isFirst(inviter.nodeId(), enrollment)
                 || !draft.hasSameAddresses(enrollment)
                 || !draft.has(nodeId, enrollment.disk())) {
@@ -302,34 +306,36 @@ public final class MemberRegistry implements Introductions {
                     ? logRefusal("it does not send the id of its disk: upgrade it")
                     : null;
         }
-        Enrollment theirs = peer.enrollment();
+        Enrollment peerEnrollment = peer.enrollment();
         if (isOfAnotherCluster(peer)) {
             return logRefusal(
                     "node %s belongs to another cluster: correct \"members\" there or here"
                             .formatted(peer.nodeId()));
         }
         learnMembersOf(peer);
-        String objection = objection(peer.nodeId(), theirs);
+        String objection = objection(peer.nodeId(), peerEnrollment);
         if (objection != null) {
             return logRefusal(objection);
         }
-        return theirs.isMember() ? null : "node %s is not a member yet".formatted(peer.nodeId());
+        return peerEnrollment.isMember()
+                ? null
+                : "node %s is not a member yet".formatted(peer.nodeId());
     }
 
     /** Returns why the node does not belong to the cluster, or null if it does. */
-    private @Nullable String objection(String id, Enrollment theirs) {
-        Enrollment own = enrollment;
-        MemberRecord known = own.member(id).orElse(null);
-        if (!own.isMember()) {
+    private @Nullable String objection(String id, Enrollment peerEnrollment) {
+        Enrollment ownEnrollment = enrollment;
+        MemberRecord memberRecord = ownEnrollment.member(id).orElse(null);
+        if (!ownEnrollment.isMember()) {
             return "node %s is no longer a member".formatted(nodeId);
         }
         // Before the members were in the replicated state, a disk or a member may be unknown.
-        boolean isUnknown = known == null || known.disk().isEmpty();
-        if (own.has(id, theirs.disk())
-                || (isUnknown && (own.version() == 0 || !theirs.isMember()))) {
+        boolean isUnknown = memberRecord == null || memberRecord.disk().isEmpty();
+        if (ownEnrollment.has(id, peerEnrollment.disk())
+                || (isUnknown && (ownEnrollment.version() == 0 || !peerEnrollment.isMember()))) {
             return null;
         }
-        return known == null
+        return memberRecord == null
                 ? "node %s was removed from the cluster: stop it".formatted(id)
                 : ("node %s has returned with a different disk, and has lost what it acknowledged:"
                                 + " restore its data directory, or replace it (docs/runbook.md, \"A"
@@ -338,12 +344,12 @@ public final class MemberRegistry implements Introductions {
     }
 
     private boolean isOfAnotherCluster(Introduction peer) {
-        Enrollment theirs = peer.enrollment();
-        return !peer.group().equals(group)
+        Enrollment peerEnrollment = peer.enrollment();
+        return !peer.group().equals(clusterName)
                 || (knowsCluster()
-                        && !theirs.cluster().isEmpty()
-                        && theirs.isMember()
-                        && !theirs.cluster().equals(enrollment.cluster()));
+                        && !peerEnrollment.cluster().isEmpty()
+                        && peerEnrollment.isMember()
+                        && !peerEnrollment.cluster().equals(enrollment.cluster()));
     }
 
     private boolean knowsAllDisks() {
@@ -370,14 +376,15 @@ public final class MemberRegistry implements Introductions {
         if (enrollment.version() > 0 || !enrollment.isMember()) {
             return;
         }
-        Enrollment theirs = peer.enrollment();
-        String cluster = enrollment.cluster().isEmpty() ? theirs.cluster() : enrollment.cluster();
+        Enrollment peerEnrollment = peer.enrollment();
+        String cluster =
+                enrollment.cluster().isEmpty() ? peerEnrollment.cluster() : enrollment.cluster();
         List<MemberRecord> members =
                 enrollment.members().stream()
                         .map(
                                 member ->
                                         member.id().equals(peer.nodeId()) && member.disk().isEmpty()
-                                                ? member.withDisk(theirs.disk())
+                                                ? member.withDisk(peerEnrollment.disk())
                                                 : member)
                         .toList();
         Enrollment updated = enrollment.as(State.MEMBER, cluster, members);
@@ -400,10 +407,10 @@ public final class MemberRegistry implements Introductions {
 
     private String logRefusal(String refusal) {
         long nanos = System.nanoTime();
-        long last = loggedNanos.get();
+        long previousLogNanos = lastLogNanos.get();
         if (enrollment.isMember()
-                && nanos - last >= LOG_INTERVAL_NANOS
-                && loggedNanos.compareAndSet(last, nanos)) {
+                && nanos - previousLogNanos >= LOG_INTERVAL_NANOS
+                && lastLogNanos.compareAndSet(previousLogNanos, nanos)) {
             LOG.warn("Messages of a node are ignored: {}", refusal);
         }
         return refusal;

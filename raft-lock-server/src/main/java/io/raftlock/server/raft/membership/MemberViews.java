@@ -47,13 +47,14 @@ public final class MemberViews {
      *     saved in the data directory are used
      */
     public ClusterView of(Membership membership) {
-        Enrollment own = registry.enrollment();
-        if (!own.isMember()) {
+        Enrollment enrollment = registry.enrollment();
+        if (!enrollment.isMember()) {
             return NONE;
         }
-        Membership known = membership.isKnown() ? membership : Membership.of(own.members());
+        Membership knownMembership =
+                membership.isKnown() ? membership : Membership.of(enrollment.members());
         return new ClusterView(
-                registry.clusterId(), describe(known).stream().map(this::view).toList());
+                registry.clusterId(), describe(knownMembership).stream().map(this::view).toList());
     }
 
     private MemberView view(Response.Member member) {

@@ -38,8 +38,8 @@ import java.util.stream.Collectors;
 
 /**
  * Performs membership changes while this node leads, including those begun by earlier leaders. Each
- * step is retried until the engine confirms it, and then recorded. Owned by a dedicated thread,
- * which may block on other nodes.
+ * step is retried until the engine confirms it, and then recorded in the replicated {@link
+ * Membership}. Owned by a dedicated thread, which may block on other nodes.
  */
 public final class MembershipChanger implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipChanger.class);
@@ -75,17 +75,20 @@ public final class MembershipChanger implements AutoCloseable {
     private final GroupSettings settings;
     private final MemberRegistry registry;
     private final Group group;
-    private final AtomicInteger requests = new AtomicInteger();
+    private final AtomicInteger queuedRequests = new AtomicInteger();
     private final ScheduledThreadPoolExecutor thread;
     private final Newcomers newcomers;
     private final ClientAddressGuard addressGuard;
 
-    // Owned by the thread.
+    // Owned by the changer's thread.
     private boolean isAdvanceScheduled;
     private boolean isEngineBusy;
 
-    /** The membership whose first step the engine has done, so that it only has to be recorded. */
-    private @Nullable Membership confirmed;
+    /**
+     * The membership whose first step the engine has confirmed, and which only needs that step
+     * recorded.
+     */
+    private @Nullable Membership confirmedMembership;
 
     /** The last logged reason for waiting on each new member, by id. */
     private final Map<String, String> loggedWaits = new HashMap<>();
@@ -118,9 +121,9 @@ public final class MembershipChanger implements AutoCloseable {
     public void changed(Membership membership) {
         execute(
                 () -> {
-                    List<MemberRecord> before = registry.enrollment().members();
+                    List<MemberRecord> previousMembers = registry.enrollment().members();
                     registry.update(membership);
-                    before.stream()
+                    previousMembers.stream()
                             .filter(member -> membership.member(member.id()).isEmpty())
                             .forEach(this::notifyRemoved);
                     advance();
@@ -129,14 +132,14 @@ public final class MembershipChanger implements AutoCloseable {
 
     /** Starts the change if it is possible. */
     public void request(MembershipChange change, Consumer<Response> answer) {
-        if (requests.incrementAndGet() > MAX_REQUESTS) {
-            requests.decrementAndGet();
+        if (queuedRequests.incrementAndGet() > MAX_REQUESTS) {
+            queuedRequests.decrementAndGet();
             answer.accept(new Response.Refused(ErrorCode.BUSY, "too many changes at once"));
             return;
         }
         execute(
                 () -> {
-                    requests.decrementAndGet();
+                    queuedRequests.decrementAndGet();
                     try {
                         start(change, answer);
                     } catch (RuntimeException failure) {
@@ -203,7 +206,7 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     private ChangePlan plan(Membership current, MembershipChange change) {
-        ChangePlan plan = ChangePlan.of(current, change, alive(current));
+        ChangePlan plan = ChangePlan.of(current, change, aliveVoterIds(current));
         if (plan instanceof ChangePlan.Next && change instanceof MembershipChange.Update update) {
             return ClientAddressGuard.objectionToUpdate(group.members(), update.member())
                     .<ChangePlan>map(ChangePlan.Refusal::new)
@@ -213,19 +216,19 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     private void start(long term, ChangePlan.Next next, Consumer<Response> answer) {
-        Membership changed = next.membership();
+        Membership newMembership = next.membership();
         if (next.newcomer() != null) {
             Newcomers.Check check = newcomers.check(next.newcomer());
             if (!check.objection().isEmpty()) {
                 answer.accept(refused(check.objection()));
                 return;
             }
-            changed = withDisk(changed, check.disk());
+            newMembership = withDisk(newMembership, check.disk());
         }
-        LOG.info("The members are changed: {}", changed.steps());
+        LOG.info("The members are changed: {}", newMembership.steps());
         group.propose(
                 term,
-                new Command.SetMembership(changed),
+                new Command.SetMembership(newMembership),
                 verdict -> answer.accept(response(verdict)));
     }
 
@@ -241,15 +244,15 @@ public final class MembershipChanger implements AutoCloseable {
         };
     }
 
-    private static Response refused(String why) {
-        return new Response.Refused(ErrorCode.CHANGE_REFUSED, why);
+    private static Response refused(String reason) {
+        return new Response.Refused(ErrorCode.CHANGE_REFUSED, reason);
     }
 
-    private Set<String> alive(Membership current) {
+    private Set<String> aliveVoterIds(Membership current) {
         try {
-            List<PeerId> answering = group.node().listAlivePeers();
+            List<PeerId> alivePeers = group.node().listAlivePeers();
             return current.voters().stream()
-                    .filter(voter -> answering.contains(Peers.of(voter)))
+                    .filter(voter -> alivePeers.contains(Peers.of(voter)))
                     .map(MemberRecord::id)
                     .collect(Collectors.toSet());
         } catch (IllegalStateException notLeader) {
@@ -301,8 +304,8 @@ public final class MembershipChanger implements AutoCloseable {
         }
         // Without a new entry, the engine can wait forever for a node that has caught up already.
         group.propose(term, new Command.Stamp(), verdict -> {});
-        if (confirmed != null && confirmed.version() == current.version()) {
-            propose(term, confirmed.afterNext());
+        if (confirmedMembership != null && confirmedMembership.version() == current.version()) {
+            propose(term, confirmedMembership.afterNext());
         } else if (!isEngineBusy) {
             if (current.steps().get(0) instanceof MembershipStep.Remove remove) {
                 remove(term, current, remove);
@@ -314,21 +317,24 @@ public final class MembershipChanger implements AutoCloseable {
 
     /** Proposes the cluster's first replicated membership, once all disk ids are known. */
     private void proposeInitialMembership(long term) {
-        Enrollment own = registry.enrollment();
+        Enrollment enrollment = registry.enrollment();
         boolean isComplete =
-                own.members().stream().noneMatch(member -> member.disk().isEmpty())
+                enrollment.members().stream().noneMatch(member -> member.disk().isEmpty())
                         && Set.copyOf(voters())
                                 .equals(
-                                        own.members().stream()
+                                        enrollment.members().stream()
                                                 .map(Peers::of)
                                                 .collect(Collectors.toSet()));
         if (isComplete && group.format() >= Snapshot.MEMBERSHIP_FORMAT) {
-            propose(term, Membership.of(own.members().stream().map(this::withClient).toList()));
+            propose(
+                    term,
+                    Membership.of(
+                            enrollment.members().stream().map(this::withClientAddress).toList()));
         }
     }
 
     /** Fills in the client address from the configuration, since older versions did not save it. */
-    private MemberRecord withClient(MemberRecord member) {
+    private MemberRecord withClientAddress(MemberRecord member) {
         return settings.members().stream()
                 .filter(configured -> configured.id().equals(member.id()))
                 .findFirst()
@@ -361,7 +367,7 @@ public final class MembershipChanger implements AutoCloseable {
         for (MembershipStep.Add add : additions) {
             if (voters.contains(Peers.of(add.member()))) {
                 // It is already a voter, which must be recorded even if the node is down.
-                change(term, current.withFirst(add), add.member(), true);
+                changeVoters(term, current.withFirst(add), add.member(), true);
                 return;
             }
         }
@@ -383,35 +389,37 @@ public final class MembershipChanger implements AutoCloseable {
 
     /** Takes the next step of the first addition; returns false if its node is not ready for it. */
     private boolean add(long term, Membership current, MemberRecord member, Answer answer) {
-        Introduction found = answer.introduction();
-        if (found == null || !found.nodeId().equals(member.id())) {
+        Introduction introduction = answer.introduction();
+        if (introduction == null || !introduction.nodeId().equals(member.id())) {
             logWait(
                     member,
-                    found == null ? answer.failure() : "node " + found.nodeId() + " answers");
+                    introduction == null
+                            ? answer.failure()
+                            : "node " + introduction.nodeId() + " answers");
             return false;
         }
-        String disk = found.enrollment().disk();
+        String disk = introduction.enrollment().disk();
         if (member.disk().isEmpty()) {
-            if (found.enrollment().state() == State.WAITING) {
+            if (introduction.enrollment().state() == State.WAITING) {
                 propose(term, withDisk(current, disk));
                 return true;
             }
-            if (found.enrollment().isMember()) {
+            if (introduction.enrollment().isMember()) {
                 logWait(member, "it already has cluster data, but needs an empty data directory");
             }
         } else if (!member.disk().equals(disk)) {
             logWait(member, "it has returned with a different disk: cancel, and add it again");
-        } else if (found.enrollment().isMember()) {
+        } else if (introduction.enrollment().isMember()) {
             loggedWaits.remove(member.id());
-            change(term, current, member, true);
+            changeVoters(term, current, member, true);
             return true;
         }
         return false;
     }
 
-    private void logWait(MemberRecord member, String why) {
-        if (!why.equals(loggedWaits.put(member.id(), why))) {
-            LOG.info("Waits for {} at {}: {}", member.id(), member.raftAddress(), why);
+    private void logWait(MemberRecord member, String reason) {
+        if (!reason.equals(loggedWaits.put(member.id(), reason))) {
+            LOG.info("Waits for {} at {}: {}", member.id(), member.raftAddress(), reason);
         }
     }
 
@@ -421,16 +429,20 @@ public final class MembershipChanger implements AutoCloseable {
             // The next leader removes this node.
             group.transferLeadership();
         } else {
-            change(term, current, member, false);
+            changeVoters(term, current, member, false);
         }
     }
 
-    /** Has the engine add or remove a voter, and records it when a majority has confirmed it. */
-    private void change(long term, Membership current, MemberRecord member, boolean isAdded) {
+    /**
+     * Has the engine add or remove a voter, and records the change once a majority has confirmed
+     * it.
+     */
+    private void changeVoters(
+            long term, Membership current, MemberRecord member, boolean isAddition) {
         // Repeating a completed change is harmless: the engine confirms it again. Use a set,
         // because the engine would count a duplicate peer twice.
         Set<PeerId> next = new LinkedHashSet<>(voters());
-        if (isAdded) {
+        if (isAddition) {
             next.add(Peers.of(member));
         } else {
             next.remove(Peers.of(member));
@@ -441,7 +453,7 @@ public final class MembershipChanger implements AutoCloseable {
                                 () -> {
                                     isEngineBusy = false;
                                     if (status.isOk()) {
-                                        done(term, current, member, isAdded);
+                                        onChangeConfirmed(term, current, member, isAddition);
                                     } else {
                                         LOG.debug("Retrying {}: {}", member, status);
                                     }
@@ -450,9 +462,10 @@ public final class MembershipChanger implements AutoCloseable {
         isEngineBusy = true;
     }
 
-    private void done(long term, Membership current, MemberRecord member, boolean isAdded) {
-        confirmed = current;
-        LOG.info("{} {}", member.id(), isAdded ? "votes" : "has no vote any more");
+    private void onChangeConfirmed(
+            long term, Membership current, MemberRecord member, boolean isAddition) {
+        confirmedMembership = current;
+        LOG.info("{} {}", member.id(), isAddition ? "votes" : "has no vote any more");
         propose(term, current.afterNext());
     }
 
@@ -460,9 +473,9 @@ public final class MembershipChanger implements AutoCloseable {
      * Sends an introduction to a removed node, which learns of its removal and shuts down. A node
      * that is down finds out at its next start.
      */
-    private void notifyRemoved(MemberRecord removed) {
-        if (!removed.id().equals(settings.nodeId())) {
-            Answer unused = newcomers.ask(removed.id(), removed.raftAddress());
+    private void notifyRemoved(MemberRecord removedMember) {
+        if (!removedMember.id().equals(settings.nodeId())) {
+            Answer unused = newcomers.ask(removedMember.id(), removedMember.raftAddress());
         }
     }
 }

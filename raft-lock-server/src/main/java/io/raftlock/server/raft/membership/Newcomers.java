@@ -36,49 +36,57 @@ final class Newcomers implements AutoCloseable {
 
     Check check(MemberAddresses member) {
         Answer answer = ask(member.id(), member.raft());
-        Introduction found = answer.introduction();
-        if (found == null) {
+        Introduction introduction = answer.introduction();
+        if (introduction == null) {
             return refused(
                     "no new node answers at %s (%s): start %s there with an empty data directory and the same \"cluster\" and \"tls\" settings as the others, and try again"
                             .formatted(member.raft(), answer.failure(), member.id()));
         }
-        if (!found.nodeId().equals(member.id())) {
+        if (!introduction.nodeId().equals(member.id())) {
             return refused(
                     "the node at %s is %s, not %s: correct the id or the address"
-                            .formatted(member.raft(), found.nodeId(), member.id()));
+                            .formatted(member.raft(), introduction.nodeId(), member.id()));
         }
-        if (found.enrollment().state() == State.EMPTY) {
+        if (introduction.enrollment().state() == State.EMPTY) {
             return refused(
                     "%s has not found the cluster yet: check that its \"members\" includes a running member, and try again"
                             .formatted(member.id()));
         }
-        if (found.enrollment().state() != State.WAITING) {
+        if (introduction.enrollment().state() != State.WAITING) {
             return refused(
                     "%s at %s already has cluster data: start it with an empty data directory"
                             .formatted(member.id(), member.raft()));
         }
-        String configured =
-                found.enrollment().member(member.id()).map(MemberRecord::raftAddress).orElse("");
-        if (!configured.equals(member.raft())) {
+        String raftAddress =
+                introduction
+                        .enrollment()
+                        .member(member.id())
+                        .map(MemberRecord::raftAddress)
+                        .orElse("");
+        if (!raftAddress.equals(member.raft())) {
             return refused(
                     "%s has the raft address %s in its own \"members\", not %s: use the same in both"
-                            .formatted(member.id(), configured, member.raft()));
+                            .formatted(member.id(), raftAddress, member.raft()));
         }
-        String client =
-                found.enrollment().member(member.id()).map(MemberRecord::clientAddress).orElse("");
-        if (!client.isEmpty() && !client.equalsIgnoreCase(member.client())) {
+        String clientAddress =
+                introduction
+                        .enrollment()
+                        .member(member.id())
+                        .map(MemberRecord::clientAddress)
+                        .orElse("");
+        if (!clientAddress.isEmpty() && !clientAddress.equalsIgnoreCase(member.client())) {
             return refused(
                     "%s has the client address %s in its own \"members\", not %s: use the same in both"
-                            .formatted(member.id(), client, member.client()));
+                            .formatted(member.id(), clientAddress, member.client()));
         }
-        return new Check("", found.enrollment().disk());
+        return new Check("", introduction.enrollment().disk());
     }
 
-    private static Check refused(String why) {
-        return new Check(why, "");
+    private static Check refused(String reason) {
+        return new Check(reason, "");
     }
 
-    /** Exchanges introductions with one node. */
+    /** Exchanges {@link Introduction}s with one node. */
     Answer ask(String id, String address) {
         return ask(Map.of(id, Peers.endpoint(address))).getOrDefault(id, Answer.none("no answer"));
     }

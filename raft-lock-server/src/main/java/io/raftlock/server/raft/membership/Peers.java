@@ -5,7 +5,10 @@ import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.server.lock.MemberRecord;
 
-/** Converts members to the engine's peer ids, which consist of an address and an incarnation. */
+/**
+ * Converts members to the engine's peer ids, which consist of an address and an {@linkplain
+ * MemberRecord#incarnation incarnation}.
+ */
 final class Peers {
     private Peers() {}
 

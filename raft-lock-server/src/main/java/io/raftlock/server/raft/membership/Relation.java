@@ -19,22 +19,22 @@ enum Relation {
     PREDECESSOR;
 
     static Relation of(Introduction self, Introduction peer) {
-        Enrollment own = self.enrollment();
-        Enrollment theirs = peer.enrollment();
+        Enrollment ownEnrollment = self.enrollment();
+        Enrollment peerEnrollment = peer.enrollment();
         // A peer that was superseded by this very introduction already reports that state.
         boolean competes =
-                own.isMember()
-                        && (theirs.isMember() || theirs.state() == State.SUPERSEDED)
+                ownEnrollment.isMember()
+                        && (peerEnrollment.isMember() || peerEnrollment.state() == State.SUPERSEDED)
                         && peer.group().equals(self.group())
-                        && !theirs.cluster().equals(own.cluster())
-                        && (isListed(self, theirs) || isListed(peer, own));
+                        && !peerEnrollment.cluster().equals(ownEnrollment.cluster())
+                        && (isListed(self, peerEnrollment) || isListed(peer, ownEnrollment));
         if (!competes) {
             return NONE;
         }
-        if (theirs.origin().epoch() > own.origin().epoch()) {
-            return theirs.isMember() ? SUCCESSOR : NONE;
+        if (peerEnrollment.origin().epoch() > ownEnrollment.origin().epoch()) {
+            return peerEnrollment.isMember() ? SUCCESSOR : NONE;
         }
-        return own.origin().epoch() > 0 ? PREDECESSOR : NONE;
+        return ownEnrollment.origin().epoch() > 0 ? PREDECESSOR : NONE;
     }
 
     /**

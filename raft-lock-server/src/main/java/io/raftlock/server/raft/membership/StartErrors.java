@@ -25,8 +25,8 @@ public final class StartErrors {
     }
 
     /** Returns a permanent startup failure: restarting with the same data cannot succeed. */
-    public static NodeStartException forGood(String what) {
-        return new NodeStartException(what, new NodeRemovedException(what));
+    public static NodeStartException forGood(String message) {
+        return new NodeStartException(message, new NodeRemovedException(message));
     }
 
     static NodeStartException noLongerEmpty(GroupSettings settings) {
@@ -57,13 +57,14 @@ public final class StartErrors {
     /**
      * Returns the error for a node whose address changed without a membership update.
      *
-     * @param known the node's address in the cluster's membership
+     * @param recordedAddress the node's address in the cluster's membership
      */
-    static NodeStartException addressMismatch(String id, String configured, String known) {
+    static NodeStartException addressMismatch(
+            String id, String configuredAddress, String recordedAddress) {
         return new NodeStartException(
                 ("\"members\" has node %s at %s, but its cluster has it at %s: restore that address,"
                                 + " or tell the cluster with \"raft-lock members update %s --raft %s\", and"
                                 + " start the node again")
-                        .formatted(id, configured, known, id, configured));
+                        .formatted(id, configuredAddress, recordedAddress, id, configuredAddress));
     }
 }
