@@ -37,7 +37,7 @@ final class GiveWayRule {
         return handovers;
     }
 
-    /** Must be called for each sample. */
+    /** Updates the handover count from the leader's health. Must be called for each sample. */
     void observe(boolean isLeader, long delayMillis, List<Voter> others, long nowMillis) {
         long leaderDelayMillis =
                 isLeader
@@ -78,6 +78,7 @@ final class GiveWayRule {
                 : Optional.empty();
     }
 
+    /** Records that this node has yielded leadership. */
     void gaveWay() {
         handovers = Math.min(handovers + 1, MAX_HANDOVERS);
     }

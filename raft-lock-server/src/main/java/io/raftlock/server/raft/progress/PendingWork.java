@@ -18,12 +18,12 @@ final class PendingWork {
      * not a stall while it moves.
      */
     private static final class StallTimer {
-        private long waitingAt = -1;
+        private long stalledPosition = -1;
         private long sinceMillis;
 
         long age(boolean hasWork, long position, long nowMillis) {
-            if (!hasWork || position != waitingAt) {
-                waitingAt = hasWork ? position : -1;
+            if (!hasWork || position != stalledPosition) {
+                stalledPosition = hasWork ? position : -1;
                 sinceMillis = nowMillis;
             }
             return nowMillis - sinceMillis;
@@ -36,10 +36,10 @@ final class PendingWork {
      * @param blockedMillis how long a task posted to a serving thread has been waiting to run
      */
     Delay delay(Sample sample, long blockedMillis, long nowMillis) {
-        long committed = sample.isLeader() ? sample.committed() : sample.appended();
+        long commitIndex = sample.isLeader() ? sample.committed() : sample.appended();
         boolean awaitsAppend = sample.hasProposals() && sample.applied() >= sample.appended();
-        long commitMillis = uncommitted.backlogAge(committed, sample.appended(), nowMillis);
-        slowCommits.observe(committed, commitMillis, nowMillis);
+        long commitMillis = uncommitted.backlogAge(commitIndex, sample.appended(), nowMillis);
+        slowCommits.observe(commitIndex, commitMillis, nowMillis);
         List<Delay> delays =
                 List.of(
                         new Delay(
@@ -56,13 +56,13 @@ final class PendingWork {
                                 Stage.APPEND,
                                 unappended.age(awaitsAppend, sample.appended(), nowMillis)),
                         new Delay(Stage.COMMIT, commitMillis));
-        long longest = delays.stream().mapToLong(Delay::millis).max().orElseThrow();
+        long longestMillis = delays.stream().mapToLong(Delay::millis).max().orElseThrow();
         Delay cause =
                 delays.stream()
-                        .filter(delay -> delay.millis() >= longest / 2)
+                        .filter(delay -> delay.millis() >= longestMillis / 2)
                         .findFirst()
                         .orElseThrow();
-        return new Delay(cause.stage(), longest);
+        return new Delay(cause.stage(), longestMillis);
     }
 
     /** Returns how long commits have been slow enough for requests to time out. */

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches the age of a node's pending work, makes a leader that is stuck give way, and exchanges
- * reports with the other nodes. Owned by a thread that does none of that work and waits for none of
- * its locks. Any thread may read the results.
+ * Watches the age of a node's pending work, makes a leader that is stuck give way (yield
+ * leadership), and exchanges reports with the other nodes. Owned by a thread that does none of the
+ * watched work, and never waits for a lock that the work needs. Any thread may read the results.
  */
 public final class ProgressWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressWatch.class);
@@ -35,6 +35,7 @@ public final class ProgressWatch {
      */
     private static final long MAX_STEP_MILLIS = 500;
 
+    /** How long a leader that gives way waits for a leadership transfer before it goes silent. */
     private static final long TRANSFER_MILLIS = 400;
 
     /** How long a leader that gives way stays silent after its followers' election timeout. */
@@ -46,12 +47,12 @@ public final class ProgressWatch {
     private final List<ThreadProbe> threads;
     private final PendingWork work = new PendingWork();
     private final GiveWayRule rule = new GiveWayRule();
-    private final Timeline cluster = new Timeline();
+    private final Timeline clusterTimeline = new Timeline();
     private final RecentPeak recentDelays = new RecentPeak();
 
-    private long checkedNanos;
+    private long lastCheckNanos;
 
-    /** The watch's own clock, which skips most of a pause. */
+    /** The watch's own clock, which skips most of a process pause. */
     private long nowMillis;
 
     private long withdrawFromMillis;
@@ -60,14 +61,14 @@ public final class ProgressWatch {
 
     private volatile String obstacle = "";
     private volatile String reportedLeader = "";
-    private volatile List<String> behind = List.of();
+    private volatile List<String> laggingVoters = List.of();
 
     public ProgressWatch(String nodeId, WatchedNode node, PeerPings pings, long nowNanos) {
         this.nodeId = nodeId;
         this.node = node;
         this.pings = pings;
         threads = node.servingThreads().stream().map(ThreadProbe::new).toList();
-        checkedNanos = nowNanos;
+        lastCheckNanos = nowNanos;
     }
 
     /** Returns why the leader cannot grant locks, or empty if it can or there is none. */
@@ -77,7 +78,7 @@ public final class ProgressWatch {
 
     /** Returns the ids of the voters that are reachable, but are stalled or far behind. */
     public List<String> behind() {
-        return behind;
+        return laggingVoters;
     }
 
     /**
@@ -91,8 +92,8 @@ public final class ProgressWatch {
     /** Takes a sample, and acts on it. */
     public void check(long nowNanos) {
         nowMillis +=
-                Math.min(MAX_STEP_MILLIS, TimeUnit.NANOSECONDS.toMillis(nowNanos - checkedNanos));
-        checkedNanos = nowNanos;
+                Math.min(MAX_STEP_MILLIS, TimeUnit.NANOSECONDS.toMillis(nowNanos - lastCheckNanos));
+        lastCheckNanos = nowNanos;
         Sample sample = node.sample();
         long blockedMillis =
                 threads.stream()
@@ -101,24 +102,25 @@ public final class ProgressWatch {
                         .orElse(0);
         Delay delay = work.delay(sample, blockedMillis, nowMillis);
         Map<String, Endpoint> voters = node.voters();
-        List<Voter> others = reachable(voters, nowNanos);
+        List<Voter> others = reachablePeers(voters, nowNanos);
 
         rule.observe(sample.isLeader(), delay.millis(), others, nowMillis);
         giveWay(sample.isLeader(), delay, rule.successor(delay.millis(), others, voters.size()));
         logStall(delay);
 
-        PeerReport own = report(sample, delay);
-        pings.publish(own);
+        PeerReport ownReport = report(sample, delay);
+        pings.publish(ownReport);
         pings.setUrgent(delay.millis() >= 2 * INTERVAL_MILLIS);
-        List<Voter> all = new ArrayList<>(others);
-        all.add(new Voter(nodeId, 0, Optional.of(own)));
-        assess(all);
+        List<Voter> reachableVoters = new ArrayList<>(others);
+        reachableVoters.add(new Voter(nodeId, 0, Optional.of(ownReport)));
+        updateHealth(reachableVoters);
         boolean isSlow =
-                delay.millis() >= GiveWayRule.TOLERATED_DELAY_MILLIS || behind.contains(nodeId);
+                delay.millis() >= GiveWayRule.TOLERATED_DELAY_MILLIS
+                        || laggingVoters.contains(nodeId);
         reportedLeader = isSlow ? leaderNamedBy(others) : "";
     }
 
-    private List<Voter> reachable(Map<String, Endpoint> voters, long nowNanos) {
+    private List<Voter> reachablePeers(Map<String, Endpoint> voters, long nowNanos) {
         List<Voter> others = new ArrayList<>();
         for (Map.Entry<String, Endpoint> voter : voters.entrySet()) {
             PeerPings.Reply reply = pings.lastReply(voter.getValue()).orElse(null);
@@ -171,7 +173,7 @@ public final class ProgressWatch {
                     Optional.of(
                             "is too slow for its clients: its disks or links need seconds for each entry");
         }
-        String why =
+        String reason =
                 stall.map(text -> "the leader " + nodeId + " " + text).orElseGet(node::refusal);
         return new PeerReport(
                 sample.isLeader(),
@@ -180,7 +182,7 @@ public final class ProgressWatch {
                 rule.handovers(),
                 stall.isPresent(),
                 node.leaderId(),
-                sample.isLeader() ? why : "");
+                sample.isLeader() ? reason : "");
     }
 
     private String leaderNamedBy(List<Voter> others) {
@@ -192,12 +194,14 @@ public final class ProgressWatch {
                 .orElse("");
     }
 
-    private void assess(List<Voter> all) {
-        cluster.reach(all.stream().mapToLong(Voter::position).max().orElseThrow(), nowMillis);
-        behind = all.stream().filter(this::isBehind).map(Voter::id).sorted().toList();
+    private void updateHealth(List<Voter> reachableVoters) {
+        clusterTimeline.reach(
+                reachableVoters.stream().mapToLong(Voter::position).max().orElseThrow(), nowMillis);
+        laggingVoters =
+                reachableVoters.stream().filter(this::isBehind).map(Voter::id).sorted().toList();
         // A blocked engine may still claim to lead, but its successor has a higher log position.
         obstacle =
-                all.stream()
+                reachableVoters.stream()
                         .filter(Voter::isLeader)
                         .max(Comparator.comparingLong(Voter::position))
                         .flatMap(Voter::report)
@@ -206,7 +210,8 @@ public final class ProgressWatch {
     }
 
     private boolean isBehind(Voter voter) {
-        long lagMillis = cluster.ageAfter(voter.position(), nowMillis - voter.silentMillis());
+        long lagMillis =
+                clusterTimeline.ageAfter(voter.position(), nowMillis - voter.silentMillis());
         return voter.report()
                 .filter(report -> report.isStalled() || lagMillis >= STALLED_MILLIS)
                 .isPresent();

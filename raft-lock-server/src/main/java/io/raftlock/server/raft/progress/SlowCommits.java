@@ -17,26 +17,28 @@ final class SlowCommits {
      */
     private static final long LINGER_MILLIS = 15_000;
 
-    private final RecentPeak recent = new RecentPeak();
-    private long lastCommitted;
+    private final RecentPeak recentAges = new RecentPeak();
+    private long lastCommitIndex;
     private boolean isSlow;
-    private long firstMillis;
-    private long lastMillis;
+    private long slowSinceMillis;
+    private long lastSlowMillis;
 
     /** Records the commit index and the age of the oldest uncommitted entry. */
-    void observe(long committed, long ageMillis, long nowMillis) {
-        boolean wasQuick = recent.with(ageMillis) < SLOW_MILLIS / 2 && committed != lastCommitted;
-        lastCommitted = committed;
+    void observe(long commitIndex, long ageMillis, long nowMillis) {
+        boolean wasQuick =
+                recentAges.with(ageMillis) < SLOW_MILLIS / 2 && commitIndex != lastCommitIndex;
+        lastCommitIndex = commitIndex;
         if (ageMillis >= SLOW_MILLIS) {
-            firstMillis = isSlow ? firstMillis : nowMillis - ageMillis;
-            lastMillis = nowMillis;
+            slowSinceMillis = isSlow ? slowSinceMillis : nowMillis - ageMillis;
+            lastSlowMillis = nowMillis;
             isSlow = true;
-        } else if (wasQuick || nowMillis - lastMillis > LINGER_MILLIS) {
+        } else if (wasQuick || nowMillis - lastSlowMillis > LINGER_MILLIS) {
             isSlow = false;
         }
     }
 
+    /** Returns the length of the current slow period, or 0 if commits are not slow. */
     long lastedMillis() {
-        return isSlow ? lastMillis - firstMillis : 0;
+        return isSlow ? lastSlowMillis - slowSinceMillis : 0;
     }
 }

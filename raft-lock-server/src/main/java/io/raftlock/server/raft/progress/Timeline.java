@@ -23,19 +23,19 @@ final class Timeline {
         }
     }
 
-    /** Returns the age of the first entry after that index, or 0 if there is none. */
+    /** Returns the age of the first entry after {@code index}, or 0 if there is none. */
     long ageAfter(long index, long nowMillis) {
         Map.Entry<Long, Long> next = reachedMillis.higherEntry(index);
         return next == null ? 0 : Math.max(0, nowMillis - next.getValue());
     }
 
     /**
-     * Records the last log index, forgets the entries up to {@code done}, and returns the age of
-     * the oldest remaining one.
+     * Records the last log index, forgets the entries up to {@code completedIndex}, and returns the
+     * age of the oldest remaining one.
      */
-    long backlogAge(long done, long end, long nowMillis) {
-        reach(end, nowMillis);
-        reachedMillis.headMap(done, true).clear();
-        return ageAfter(done, nowMillis);
+    long backlogAge(long completedIndex, long lastIndex, long nowMillis) {
+        reach(lastIndex, nowMillis);
+        reachedMillis.headMap(completedIndex, true).clear();
+        return ageAfter(completedIndex, nowMillis);
     }
 }

@@ -5,7 +5,7 @@ import io.raftlock.server.raft.transport.PeerReport;
 import java.util.Optional;
 
 /**
- * Another voter that answers pings.
+ * A reachable voter, with its latest {@link PeerReport}.
  *
  * @param silentMillis the time since its last answer
  * @param report empty for an older version, which is assumed to be healthy
