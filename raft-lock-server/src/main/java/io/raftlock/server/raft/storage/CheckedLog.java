@@ -33,9 +33,9 @@ public final class CheckedLog implements LogStorage {
 
     private final Path directory;
     private final Failures failures;
-    private final Histogram syncs;
+    private final Histogram syncDurations;
     private final WalRoom room;
-    private final RecentEntries recent = new RecentEntries();
+    private final RecentEntries recentEntries = new RecentEntries();
 
     // Set when it is opened.
     private @Nullable RocksLog log;
@@ -48,9 +48,9 @@ public final class CheckedLog implements LogStorage {
 
     private volatile long syncedIndex;
 
-    /** Creates a log that records the duration of each append in {@code syncs}. */
-    public CheckedLog(Path directory, Failures failures, Histogram syncs) {
-        this.syncs = syncs;
+    /** Creates a log that records the duration of each append in {@code syncDurations}. */
+    public CheckedLog(Path directory, Failures failures, Histogram syncDurations) {
+        this.syncDurations = syncDurations;
         this.directory = directory;
         this.failures = failures;
         this.room = new WalRoom(directory);
@@ -73,22 +73,23 @@ public final class CheckedLog implements LogStorage {
         decoder = options.getLogEntryCodecFactory().decoder();
         try {
             // Checked first, as RocksDB writes to a log while it opens it, even to a damaged one.
-            WalCheck.Result checked = WalCheck.check(directory);
-            if (checked.damage().isPresent()) {
-                return refuse(damaged("(" + checked.damage().get() + ")"));
+            WalCheck.Result walCheck = WalCheck.check(directory);
+            if (walCheck.damage().isPresent()) {
+                return refuse(damageMessage("(" + walCheck.damage().get() + ")"));
             }
-            checked.truncateTorn();
-            RocksLog opened = RocksLog.open(directory);
-            log = opened;
-            dropPlaceholder(opened);
-            syncedIndex = Math.max(opened.last(), opened.first() - 1);
-            opened.configurations(entry -> add(entry, options.getConfigurationManager()));
+            walCheck.truncateTorn();
+            RocksLog rocksLog = RocksLog.open(directory);
+            log = rocksLog;
+            dropPlaceholder(rocksLog);
+            syncedIndex = Math.max(rocksLog.last(), rocksLog.first() - 1);
+            rocksLog.configurations(
+                    entry -> addConfiguration(entry, options.getConfigurationManager()));
             return true;
         } catch (IOException | RocksDBException failure) {
             shutdown();
             return refuse(
                     DiskFault.of(directory, failure) == null
-                            ? damaged("(" + failure.getMessage() + ")")
+                            ? damageMessage("(" + failure.getMessage() + ")")
                             : "the log in %s cannot be opened %s"
                                     .formatted(
                                             directory, DiskFault.explain(directory, failure, "")));
@@ -99,14 +100,14 @@ public final class CheckedLog implements LogStorage {
      * Removes the term 0 entry with which earlier versions started a new log after installing a
      * snapshot. With that as its last entry, a node would vote for any candidate.
      */
-    private void dropPlaceholder(RocksLog opened) throws RocksDBException {
-        LogEntry last = read(opened.last());
+    private void dropPlaceholder(RocksLog rocksLog) throws RocksDBException {
+        LogEntry last = read(rocksLog.last());
         if (last != null && last.getId().getTerm() == 0) {
-            opened.restartAt(last.getId().getIndex());
+            rocksLog.restartAt(last.getId().getIndex());
         }
     }
 
-    private void add(byte[] entry, ConfigurationManager members) {
+    private void addConfiguration(byte[] entry, ConfigurationManager members) {
         LogEntry change = Objects.requireNonNull(decoder).decode(entry);
         if (change != null) {
             members.add(
@@ -122,9 +123,9 @@ public final class CheckedLog implements LogStorage {
 
     @Override
     public void shutdown() {
-        RocksLog open = log;
-        if (open != null) {
-            open.close();
+        RocksLog openLog = log;
+        if (openLog != null) {
+            openLog.close();
         }
         room.close();
     }
@@ -141,14 +142,14 @@ public final class CheckedLog implements LogStorage {
         try {
             return log().last();
         } catch (RocksDBException failure) {
-            note("the log", "read", failure);
+            recordFailure("the log", "read", failure);
             throw new IllegalStateException(failure);
         }
     }
 
     @Override
     public @Nullable LogEntry getEntry(long index) {
-        LogEntry found = recent.find(index);
+        LogEntry found = recentEntries.find(index);
         if (found != null) {
             return found;
         }
@@ -156,7 +157,7 @@ public final class CheckedLog implements LogStorage {
             return read(index);
         } catch (RocksDBException failure) {
             // Record the reason, which the engine omits when it stops.
-            note("entry " + index + " of the log", "read", failure);
+            recordFailure("entry " + index + " of the log", "read", failure);
             return null;
         }
     }
@@ -188,7 +189,7 @@ public final class CheckedLog implements LogStorage {
         boolean isWritten = tryWrite(() -> append(entries));
         if (isWritten) {
             syncedIndex = entries.get(entries.size() - 1).getId().getIndex();
-            recent.written(entries);
+            recentEntries.written(entries);
         }
         room.replenish();
         return isWritten ? entries.size() : 0;
@@ -206,7 +207,7 @@ public final class CheckedLog implements LogStorage {
             }
             long startNanos = System.nanoTime();
             log().write(batch);
-            syncs.record(System.nanoTime() - startNanos);
+            syncDurations.record(System.nanoTime() - startNanos);
         }
     }
 
@@ -216,21 +217,21 @@ public final class CheckedLog implements LogStorage {
      * are gone. By the next call, one snapshot later, they have been read.
      *
      * <p>If the log ends before {@code firstKept}, it is truncated at once, as it would have a gap.
-     * Nothing reads there: only a follower's log can end before its snapshot.
+     * No replicator reads such a log: only a follower's log can end before its snapshot.
      */
     @Override
     public boolean truncatePrefix(long firstKept) {
         boolean leavesGap = firstKept > getLastLogIndex() + 1;
-        long cut = leavesGap ? firstKept : deferredFirstKept;
+        long truncationIndex = leavesGap ? firstKept : deferredFirstKept;
         deferredFirstKept = firstKept;
         if (leavesGap) {
             syncedIndex = firstKept - 1;
         }
-        return cut <= log().first() || tryWrite(() -> truncateBefore(cut));
+        return truncationIndex <= log().first() || tryWrite(() -> truncateBefore(truncationIndex));
     }
 
     private void truncateBefore(long index) throws RocksDBException {
-        recent.clear();
+        recentEntries.clear();
         log().truncateBefore(index);
         ThreadPoolsFactory.runInThread(group, this::reclaim);
     }
@@ -246,16 +247,16 @@ public final class CheckedLog implements LogStorage {
     @Override
     public boolean truncateSuffix(long lastKept) {
         syncedIndex = lastKept;
-        recent.clear();
+        recentEntries.clear();
         return tryWrite(() -> log().truncateAfter(lastKept));
     }
 
     @Override
-    public boolean reset(long next) {
-        recent.clear();
+    public boolean reset(long nextIndex) {
+        recentEntries.clear();
         deferredFirstKept = 0;
-        syncedIndex = next - 1;
-        return tryWrite(() -> log().restartAt(next));
+        syncedIndex = nextIndex - 1;
+        return tryWrite(() -> log().restartAt(nextIndex));
     }
 
     private interface Write {
@@ -267,7 +268,7 @@ public final class CheckedLog implements LogStorage {
             write.run();
             return true;
         } catch (RocksDBException failure) {
-            note("the log", "written", failure);
+            recordFailure("the log", "written", failure);
             return false;
         }
     }
@@ -278,7 +279,7 @@ public final class CheckedLog implements LogStorage {
         return Objects.requireNonNull(log, "not open");
     }
 
-    private void note(String what, String verb, Exception failure) {
+    private void recordFailure(String what, String verb, Exception failure) {
         failures.note(
                 "%s in %s cannot be %s %s"
                         .formatted(
@@ -293,9 +294,9 @@ public final class CheckedLog implements LogStorage {
                 failure);
     }
 
-    private String damaged(String how) {
+    private String damageMessage(String details) {
         return "the log in %s is damaged %s, and entries that this node acknowledged may be lost: %s"
-                .formatted(directory, how, DataDirectory.REBUILD);
+                .formatted(directory, details, DataDirectory.REBUILD);
     }
 
     private boolean refuse(String what) {

@@ -38,6 +38,8 @@ public final class DataDirectory implements AutoCloseable {
     static final String IDENTITY = "identity";
     static final String MEMBERSHIP = "membership";
     static final String HISTORY = "history";
+
+    /** The subdirectories for the log, the vote and the snapshots. */
     static final List<String> PARTS = List.of("log", "meta", "snapshot");
 
     private final Path root;
@@ -76,32 +78,32 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Whether a node that uses that directory may have voted. */
+    /** Whether the node that uses {@code root} may have voted. */
     public static boolean hasVoted(Path root) {
         return PARTS.stream().anyMatch(part -> !isMissingOrEmpty(root.resolve(part)));
     }
 
     private static boolean isMissingOrEmpty(Path part) {
-        String[] inside = part.toFile().list();
-        return inside == null || Stream.of(inside).allMatch(DataFiles::isIgnored);
+        String[] fileNames = part.toFile().list();
+        return fileNames == null || Stream.of(fileNames).allMatch(DataFiles::isIgnored);
     }
 
     /** Opens the directory for that node; creates it if it does not exist. */
     public static DataDirectory open(Path root, String cluster, String nodeId)
             throws NodeStartException {
-        Identity own = new Identity(cluster, nodeId);
+        Identity ownIdentity = new Identity(cluster, nodeId);
         try {
-            checkOwner(root, own);
+            checkOwner(root, ownIdentity);
             FileOwner user = FileOwner.ofData(root);
             PrivateDirectory.create(root, user);
             FileChannel lock = lock(root);
             try {
-                prepare(root, own);
+                prepare(root, ownIdentity);
                 PrivateDirectory.restrict(root);
                 DataFiles.deleteScratch(root);
-                DataDirectory opened = new DataDirectory(root, lock, user);
-                opened.restoreOwnership();
-                return opened;
+                DataDirectory dataDirectory = new DataDirectory(root, lock, user);
+                dataDirectory.restoreOwnership();
+                return dataDirectory;
             } catch (IOException | NodeStartException failure) {
                 lock.close();
                 throw failure;
@@ -129,7 +131,10 @@ public final class DataDirectory implements AutoCloseable {
         DurableFile.write(root.resolve(MEMBERSHIP), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns root's files to the service user, in case root has run the node manually. */
+    /**
+     * Gives files owned by the root user back to the service user, in case the node was run
+     * manually as root.
+     */
     private void restoreOwnership() {
         try {
             user.takeData(root);
@@ -153,7 +158,9 @@ public final class DataDirectory implements AutoCloseable {
         return root.resolve("snapshot");
     }
 
-    /** Returns the lock history's directory. Its condition never prevents a node from starting. */
+    /**
+     * Returns the lock history's directory. A damaged history never prevents a node from starting.
+     */
     public static Path history(Path root) {
         return root.resolve(HISTORY);
     }
@@ -173,7 +180,8 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void checkOwner(Path root, Identity own) throws IOException, NodeStartException {
+    private static void checkOwner(Path root, Identity ownIdentity)
+            throws IOException, NodeStartException {
         if (!Files.exists(root)) {
             return;
         }
@@ -182,7 +190,7 @@ public final class DataDirectory implements AutoCloseable {
             OfflineDirectory.requireNoneInterrupted(root);
             requireEmpty(root);
         } else {
-            owner.requireSame(own, root);
+            owner.requireSame(ownIdentity, root);
         }
     }
 
@@ -234,20 +242,21 @@ public final class DataDirectory implements AutoCloseable {
 
     private static boolean tryLock(FileChannel channel) throws IOException {
         try {
-            FileLock held = channel.tryLock();
-            return held != null;
+            FileLock fileLock = channel.tryLock();
+            return fileLock != null;
         } catch (OverlappingFileLockException inThisProcess) {
             return false;
         }
     }
 
-    private static void prepare(Path root, Identity own) throws IOException, NodeStartException {
-        checkOwner(root, own);
+    private static void prepare(Path root, Identity ownIdentity)
+            throws IOException, NodeStartException {
+        checkOwner(root, ownIdentity);
         if (Identity.read(root) == null) {
             for (String part : PARTS) {
                 Files.createDirectories(root.resolve(part));
             }
-            own.write(root);
+            ownIdentity.write(root);
         }
         for (String part : PARTS) {
             if (!Files.isDirectory(root.resolve(part))) {
@@ -287,12 +296,17 @@ public final class DataDirectory implements AutoCloseable {
                     lines.get(2).substring("node=".length()));
         }
 
-        void requireSame(Identity own, Path root) throws NodeStartException {
-            if (!equals(own)) {
+        void requireSame(Identity ownIdentity, Path root) throws NodeStartException {
+            if (!equals(ownIdentity)) {
                 throw new NodeStartException(
                         ("data directory %s belongs to node \"%s\" of cluster \"%s\", but this is"
                                         + " node \"%s\" of cluster \"%s\": use this node's own directory")
-                                .formatted(root, nodeId, cluster, own.nodeId, own.cluster));
+                                .formatted(
+                                        root,
+                                        nodeId,
+                                        cluster,
+                                        ownIdentity.nodeId,
+                                        ownIdentity.cluster));
             }
         }
 

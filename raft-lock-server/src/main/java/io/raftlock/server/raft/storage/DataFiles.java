@@ -39,44 +39,44 @@ public final class DataFiles {
 
     /** Returns the node's files and directories, each directory after its contents. */
     static List<Path> under(Path root) throws IOException {
-        List<Path> found = new ArrayList<>();
+        List<Path> paths = new ArrayList<>();
         for (String name :
                 List.of(
                         DataDirectory.LOCK,
                         DataDirectory.IDENTITY,
                         DataDirectory.MEMBERSHIP,
                         DataDirectory.HISTORY)) {
-            collect(root.resolve(name), found);
+            collect(root.resolve(name), paths);
         }
         for (String part : DataDirectory.PARTS) {
-            collect(root.resolve(part), found);
+            collect(root.resolve(part), paths);
         }
-        return found;
+        return paths;
     }
 
     /** Adds the path and what is below it, without following links. */
-    private static void collect(Path path, List<Path> found) throws IOException {
+    private static void collect(Path path, List<Path> paths) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             for (Path entry : entries(path)) {
                 if (!isIgnored(String.valueOf(entry.getFileName()))) {
-                    collect(entry, found);
+                    collect(entry, paths);
                 }
             }
         }
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            found.add(path);
+            paths.add(path);
         }
     }
 
     /** Deletes the scratch files of killed processes, where permissions allow. */
     static void deleteScratch(Path root) throws IOException {
-        List<Path> found = new ArrayList<>();
+        List<Path> paths = new ArrayList<>();
         for (Path entry : entries(root)) {
             if (String.valueOf(entry.getFileName()).startsWith(Disks.SCRATCH_PREFIX)) {
-                collect(entry, found);
+                collect(entry, paths);
             }
         }
-        found.forEach(file -> file.toFile().delete());
+        paths.forEach(file -> file.toFile().delete());
     }
 
     private static List<Path> entries(Path directory) throws IOException {

@@ -40,12 +40,12 @@ public enum DiskFault {
      * Returns the reason in parentheses and the advice to the operator, as the end of a sentence.
      *
      * @param path the path that could not be written
-     * @param otherwise the advice if the disk accepts writes
+     * @param defaultAdvice the advice if the disk accepts writes
      */
-    static String explain(Path path, Throwable failure, String otherwise) {
+    static String explain(Path path, Throwable failure, String defaultAdvice) {
         DiskFault fault = of(path, failure);
         return "(%s): %s"
-                .formatted(reason(path, failure), fault == null ? otherwise : fault.advice);
+                .formatted(reason(path, failure), fault == null ? defaultAdvice : fault.advice);
     }
 
     /** Returns why the path could not be written, in words for the operator. */
@@ -59,14 +59,14 @@ public enum DiskFault {
 
     /** Returns what is wrong with the disk, or null if the failure has another cause. */
     static @Nullable DiskFault of(Path path, Throwable failure) {
-        for (Throwable each = failure; each != null; each = each.getCause()) {
-            String text = String.valueOf(each.getMessage()).toLowerCase(Locale.ROOT);
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            String text = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
             for (DiskFault fault : values()) {
                 if (text.contains(fault.text)) {
                     return fault;
                 }
             }
-            if (isDiskError(each)) {
+            if (isDiskError(cause)) {
                 // The message may be localized, so inspect the disk itself.
                 return seenOn(path);
             }
@@ -84,12 +84,12 @@ public enum DiskFault {
 
     /** Inspects the disk and returns its current fault, or null if none is evident. */
     public static @Nullable DiskFault seenOn(Path path) {
-        Path existing = Disks.nearestExisting(path);
-        if (Disks.isReadOnly(existing)) {
+        Path existingPath = Disks.nearestExisting(path);
+        if (Disks.isReadOnly(existingPath)) {
             return READ_ONLY;
         }
         try {
-            return Disks.freeBytes(existing) < FULL_BYTES ? FULL : null;
+            return Disks.freeBytes(existingPath) < FULL_BYTES ? FULL : null;
         } catch (IOException unknown) {
             return null;
         }

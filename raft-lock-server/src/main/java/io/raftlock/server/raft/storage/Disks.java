@@ -12,7 +12,7 @@ import java.nio.file.attribute.PosixFilePermission;
 /**
  * Queries the file system of a path. All such queries belong here, because {@link
  * Files#getFileStore} needs the path's mount point, and fails with "Mount point not found" in a
- * chroot whose root is not one.
+ * chroot whose root is not a mount point.
  */
 public final class Disks {
     /**
@@ -68,10 +68,10 @@ public final class Disks {
 
     /** Returns the path, or its nearest parent that exists. */
     public static Path nearestExisting(Path path) {
-        Path at = path.toAbsolutePath();
-        while (!Files.exists(at) && at.getParent() != null) {
-            at = at.getParent();
+        Path candidate = path.toAbsolutePath();
+        while (!Files.exists(candidate) && candidate.getParent() != null) {
+            candidate = candidate.getParent();
         }
-        return at;
+        return candidate;
     }
 }

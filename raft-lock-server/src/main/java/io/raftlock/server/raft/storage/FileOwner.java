@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The user to whom root hands over the files that it creates, so that a node that runs as that user
- * can use them. In a process of any other user, nothing is handed over.
+ * can use them. Unless this process runs as root, nothing is handed over.
  */
 public final class FileOwner {
     private static final FileOwner ROOT = new FileOwner(0, 0);

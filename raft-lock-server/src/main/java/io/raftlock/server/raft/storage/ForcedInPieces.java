@@ -7,8 +7,8 @@ import java.nio.channels.FileChannel;
 
 /**
  * Writes a large file to the log's disk, syncing it in pieces. An fsync of the log may have to wait
- * for one of these syncs, so they are kept small. This does not increase the total time to write
- * the file.
+ * for one of these syncs, so they are kept small. Syncing in pieces does not increase the total
+ * time to write the file.
  */
 public final class ForcedInPieces extends FilterOutputStream {
     private static final int PIECE_BYTES = 2 << 20;

@@ -15,11 +15,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The data directory of a stopped node. No node can start with it while it is open.
+ * The data directory of a stopped node. No node can start in the directory while this object is
+ * open.
  *
- * <p>Its content is replaced atomically. The new content is staged in a subdirectory; once that is
- * renamed to mark it complete, any later {@link #open} finishes an interrupted replacement. A
- * sibling directory would not work, as the data directory can be a mount point.
+ * <p>Its content is replaced atomically. The new content is staged in a subdirectory; once the
+ * subdirectory is renamed to mark it complete, any later {@link #open} finishes an interrupted
+ * replacement. A sibling directory would not work, as the data directory can be a mount point.
  */
 public final class OfflineDirectory implements AutoCloseable {
     private static final String DRAFT = "new";
@@ -61,20 +62,20 @@ public final class OfflineDirectory implements AutoCloseable {
             FileOwner user = FileOwner.ofData(root);
             PrivateDirectory.create(root, user);
             FileChannel lock = DataDirectory.lock(root);
-            OfflineDirectory opened = new OfflineDirectory(root, lock, mover, user);
+            OfflineDirectory offlineDirectory = new OfflineDirectory(root, lock, mover, user);
             try {
                 user.take(root.resolve(DataDirectory.LOCK));
                 delete(root.resolve(DRAFT));
                 if (Files.exists(root.resolve(REPLACEMENT))) {
-                    Optional<Path> unused = opened.finish();
-                    opened.wasInterrupted = true;
+                    Optional<Path> unused = offlineDirectory.finishReplacement();
+                    offlineDirectory.wasInterrupted = true;
                 }
                 Optional<String> unused =
                         DataDirectory.membership(root, cluster, nodeId, Function.identity());
                 PrivateDirectory.restrict(root);
-                return opened;
+                return offlineDirectory;
             } catch (IOException | NodeStartException failure) {
-                opened.close();
+                offlineDirectory.close();
                 throw failure;
             }
         } catch (IOException failure) {
@@ -129,7 +130,7 @@ public final class OfflineDirectory implements AutoCloseable {
             content.write(draft);
             user.takeData(draft);
             mover.move(draft, root.resolve(REPLACEMENT));
-            return finish();
+            return finishReplacement();
         } catch (IOException failure) {
             throw DataDirectory.unusable(root, failure);
         }
@@ -154,16 +155,16 @@ public final class OfflineDirectory implements AutoCloseable {
     }
 
     /** Moves the staged content into place. Can be repeated after a crash at any step. */
-    private Optional<Path> finish() throws IOException {
+    private Optional<Path> finishReplacement() throws IOException {
         Path replacement = root.resolve(REPLACEMENT);
-        Path old = Files.createDirectories(replacement.resolve(REPLACED));
+        Path oldContent = Files.createDirectories(replacement.resolve(REPLACED));
         if (Files.exists(replacement.resolve(DataDirectory.IDENTITY))) {
             // Remove the identity file first, so that no node can start with a half-replaced
             // directory.
-            moveIfExists(root.resolve(DataDirectory.IDENTITY), old);
+            moveIfExists(root.resolve(DataDirectory.IDENTITY), oldContent);
             for (String part : parts()) {
                 if (Files.exists(replacement.resolve(part))) {
-                    moveIfExists(root.resolve(part), old);
+                    moveIfExists(root.resolve(part), oldContent);
                     mover.move(replacement.resolve(part), root.resolve(part));
                 }
             }
@@ -171,15 +172,15 @@ public final class OfflineDirectory implements AutoCloseable {
                     replacement.resolve(DataDirectory.IDENTITY),
                     root.resolve(DataDirectory.IDENTITY));
         }
-        user.takeData(old);
+        user.takeData(oldContent);
         user.takeData(root);
-        Optional<Path> kept = Optional.empty();
-        if (DataDirectory.hasVoted(old)) {
-            kept = Optional.of(freeName());
-            mover.move(old, kept.get());
+        Optional<Path> archive = Optional.empty();
+        if (DataDirectory.hasVoted(oldContent)) {
+            archive = Optional.of(unusedArchivePath());
+            mover.move(oldContent, archive.get());
         }
         delete(replacement);
-        return kept;
+        return archive;
     }
 
     private static List<String> parts() {
@@ -193,7 +194,7 @@ public final class OfflineDirectory implements AutoCloseable {
         }
     }
 
-    private Path freeName() {
+    private Path unusedArchivePath() {
         int number = 1;
         while (Files.exists(root.resolve(REPLACED + "-" + number))) {
             number++;

@@ -27,7 +27,7 @@ final class PrivateDirectory {
 
     private PrivateDirectory() {}
 
-    /** Creates the directory for that user alone, unless it exists. */
+    /** Creates the directory with access for {@code user} alone, unless it exists. */
     static void create(Path root, FileOwner user) throws IOException {
         Path existing = Disks.nearestExisting(root);
         create(root);

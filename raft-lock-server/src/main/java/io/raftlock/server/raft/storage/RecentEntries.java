@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 /**
  * A cache of the most recently written entries. The engine drops an entry once it is written and
  * applied, but needs it again for the next append request, which carries the term of its
- * predecessor: the leader reads it twice for each follower, and each follower once. Thread-safe.
+ * predecessor. The leader rereads the entry twice per follower, and each follower rereads it once.
+ * Thread-safe.
  */
 final class RecentEntries {
     /** A power of two greater than the number of entries in flight. */
@@ -19,17 +20,17 @@ final class RecentEntries {
     private final AtomicReferenceArray<@Nullable LogEntry> entries =
             new AtomicReferenceArray<>(CAPACITY);
 
-    void written(List<LogEntry> written) {
+    void written(List<LogEntry> newEntries) {
         for (LogEntry each :
-                written.subList(Math.max(0, written.size() - CAPACITY), written.size())) {
+                newEntries.subList(Math.max(0, newEntries.size() - CAPACITY), newEntries.size())) {
             entries.set(slot(each.getId().getIndex()), each);
         }
     }
 
     /** Returns the entry, or null if it is not cached. */
     @Nullable LogEntry find(long index) {
-        LogEntry found = entries.get(slot(index));
-        return found != null && found.getId().getIndex() == index ? found : null;
+        LogEntry entry = entries.get(slot(index));
+        return entry != null && entry.getId().getIndex() == index ? entry : null;
     }
 
     /**

@@ -42,8 +42,8 @@ final class RocksLog implements AutoCloseable {
     private final ReadWriteLock closeLock = new ReentrantReadWriteLock();
     private final DBOptions options;
     private final ColumnFamilyOptions familyOptions;
-    private final WriteOptions synced = new WriteOptions().setSync(true);
-    private final ReadOptions ordered = new ReadOptions().setTotalOrderSeek(true);
+    private final WriteOptions writeOptions = new WriteOptions().setSync(true);
+    private final ReadOptions readOptions = new ReadOptions().setTotalOrderSeek(true);
     private final RocksDB db;
 
     /** Has a second copy of the configuration entries. */
@@ -51,7 +51,7 @@ final class RocksLog implements AutoCloseable {
 
     private final ColumnFamilyHandle entries;
     private boolean isClosed;
-    private volatile long first;
+    private volatile long firstIndex;
 
     private RocksLog(DBOptions options, ColumnFamilyOptions familyOptions, Path directory)
             throws RocksDBException {
@@ -73,17 +73,17 @@ final class RocksLog implements AutoCloseable {
 
     /** Opens the log in that directory; creates it if there is none. */
     static RocksLog open(Path directory) throws RocksDBException {
-        Class<?> registered = RocksDBLogStorage.class;
-        DBOptions options = StorageOptionsFactory.getRocksDBOptions(null, registered);
+        Class<?> optionsKey = RocksDBLogStorage.class;
+        DBOptions options = StorageOptionsFactory.getRocksDBOptions(null, optionsKey);
         // Otherwise many MiB go to the disk when an SST file is synced, and the fsync of an entry
         // would have to wait for them.
         options.setUseDirectIoForFlushAndCompaction(DirectWrites.arePossible(directory));
         ColumnFamilyOptions familyOptions =
-                StorageOptionsFactory.getRocksDBColumnFamilyOptions(null, registered)
+                StorageOptionsFactory.getRocksDBColumnFamilyOptions(null, optionsKey)
                         .useFixedLengthPrefixExtractor(Long.BYTES)
                         .setTableFormatConfig(
                                 StorageOptionsFactory.getRocksDBTableFormatConfig(
-                                        null, registered));
+                                        null, optionsKey));
         RocksLog log;
         try {
             log = new RocksLog(options, familyOptions, directory);
@@ -93,7 +93,7 @@ final class RocksLog implements AutoCloseable {
             throw failure;
         }
         try {
-            log.first = log.findFirst();
+            log.firstIndex = log.findFirst();
             return log;
         } catch (RocksDBException failure) {
             log.close();
@@ -102,29 +102,31 @@ final class RocksLog implements AutoCloseable {
     }
 
     private long findFirst() throws RocksDBException {
-        byte[] known = db.get(configurations, FIRST_INDEX);
-        if (known != null) {
-            return ByteBuffer.wrap(known).getLong();
+        byte[] savedIndex = db.get(configurations, FIRST_INDEX);
+        if (savedIndex != null) {
+            return ByteBuffer.wrap(savedIndex).getLong();
         }
-        try (RocksIterator found = db.newIterator(entries, ordered)) {
-            found.seekToFirst();
-            return hasEntry(found) ? index(found) : 1;
+        try (RocksIterator iterator = db.newIterator(entries, readOptions)) {
+            iterator.seekToFirst();
+            return hasEntry(iterator) ? index(iterator) : 1;
         }
     }
 
     /** Returns the index of the first entry, or of the next one if the log is empty. */
     long first() {
-        return first;
+        return firstIndex;
     }
 
     /** Returns the index of the last entry, or 0 if there is none. */
     long last() throws RocksDBException {
         return whileOpen(
                 () -> {
-                    try (RocksIterator found = db.newIterator(entries, ordered)) {
-                        found.seekToLast();
+                    try (RocksIterator iterator = db.newIterator(entries, readOptions)) {
+                        iterator.seekToLast();
                         // An earlier version may have stopped before it deleted truncated entries.
-                        return hasEntry(found) && index(found) >= first ? index(found) : 0L;
+                        return hasEntry(iterator) && index(iterator) >= firstIndex
+                                ? index(iterator)
+                                : 0L;
                     }
                 });
     }
@@ -133,9 +135,9 @@ final class RocksLog implements AutoCloseable {
      * Whether the iterator is at an entry. Throws on a read error, which must not look like the end
      * of the log.
      */
-    private static boolean hasEntry(RocksIterator found) throws RocksDBException {
-        found.status();
-        return found.isValid();
+    private static boolean hasEntry(RocksIterator iterator) throws RocksDBException {
+        iterator.status();
+        return iterator.isValid();
     }
 
     private static long index(RocksIterator entry) {
@@ -144,15 +146,15 @@ final class RocksLog implements AutoCloseable {
 
     /** Returns the entry, or null if there is none. */
     byte @Nullable [] find(long index) throws RocksDBException {
-        return index < first ? null : whileOpen(() -> db.get(entries, key(index)));
+        return index < firstIndex ? null : whileOpen(() -> db.get(entries, key(index)));
     }
 
     /** Passes the configuration entries to the consumer, in order. */
-    void configurations(Consumer<byte[]> each) throws RocksDBException {
-        try (RocksIterator found = db.newIterator(configurations, ordered)) {
-            for (found.seek(key(first)); hasEntry(found); found.next()) {
-                if (found.key().length == Long.BYTES) {
-                    each.accept(found.value());
+    void configurations(Consumer<byte[]> consumer) throws RocksDBException {
+        try (RocksIterator iterator = db.newIterator(configurations, readOptions)) {
+            for (iterator.seek(key(firstIndex)); hasEntry(iterator); iterator.next()) {
+                if (iterator.key().length == Long.BYTES) {
+                    consumer.accept(iterator.value());
                 }
             }
         }
@@ -189,11 +191,11 @@ final class RocksLog implements AutoCloseable {
         return new Batch(this);
     }
 
-    /** Returns when the batch is on disk. */
+    /** Writes the batch, and returns when it is on disk. */
     void write(Batch batch) throws RocksDBException {
         whileOpen(
                 () -> {
-                    db.write(synced, batch.writes);
+                    db.write(writeOptions, batch.writes);
                     return true;
                 });
     }
@@ -214,7 +216,7 @@ final class RocksLog implements AutoCloseable {
             batch.delete(0, end);
             write(batch);
         }
-        first = index;
+        firstIndex = index;
     }
 
     /** Deletes the entries after that index. */
@@ -231,15 +233,15 @@ final class RocksLog implements AutoCloseable {
     void reclaim() throws RocksDBException {
         whileOpen(
                 () -> {
-                    List<byte[]> cut = Arrays.asList(key(0), key(first));
-                    db.deleteFilesInRanges(entries, cut, false);
-                    db.deleteFilesInRanges(configurations, cut, false);
+                    List<byte[]> truncatedRange = Arrays.asList(key(0), key(firstIndex));
+                    db.deleteFilesInRanges(entries, truncatedRange, false);
+                    db.deleteFilesInRanges(configurations, truncatedRange, false);
                     return true;
                 });
     }
 
     private interface Operation<T, E extends Exception> {
-        T of() throws E;
+        T run() throws E;
     }
 
     /** Keeps RocksDB open during the call: using it after it is closed would crash the process. */
@@ -249,7 +251,7 @@ final class RocksLog implements AutoCloseable {
             if (isClosed) {
                 throw new IllegalStateException("the log is closed");
             }
-            return operation.of();
+            return operation.run();
         } finally {
             closeLock.readLock().unlock();
         }
@@ -264,8 +266,8 @@ final class RocksLog implements AutoCloseable {
                 configurations.close();
                 entries.close();
                 db.close();
-                synced.close();
-                ordered.close();
+                writeOptions.close();
+                readOptions.close();
                 familyOptions.close();
                 options.close();
             }

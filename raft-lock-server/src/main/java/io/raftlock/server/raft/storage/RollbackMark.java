@@ -10,7 +10,8 @@ import java.nio.file.Path;
 
 /**
  * A file that keeps a node from starting once it is known to have lost acknowledged entries. Only
- * one leader knows of the loss, so without it a restart under the next leader would go unnoticed.
+ * one leader knows of the loss, so without this file a restart under the next leader would go
+ * unnoticed.
  */
 public final class RollbackMark {
     private final Path file;

@@ -51,7 +51,7 @@ public record SavedState(
      *     writes to any log that it opens
      */
     static SavedState read(Path root, Path scratch) throws IOException {
-        Instant written = lastWritten(root);
+        Instant writeTime = lastWritten(root);
         long index = 0;
         long term = 0;
         Snapshot state = Snapshot.EMPTY;
@@ -64,24 +64,24 @@ public record SavedState(
                         SnapshotFile.read(
                                 snapshot.get().resolve(SnapshotFile.NAME), Formats.NEWEST);
             } catch (IOException | DamagedSnapshotException damage) {
-                String what =
+                String message =
                         "the snapshot %s is damaged (%s)"
                                 .formatted(snapshot.get(), damage.getMessage());
-                return new SavedState(state, index, term, written, Optional.of(what));
+                return new SavedState(state, index, term, writeTime, Optional.of(message));
             }
         }
         copyLog(root.resolve("log"), scratch);
-        WalCheck.Result checked = WalCheck.check(scratch);
-        if (checked.damage().isPresent()) {
-            String what = "the log after entry %d: %s".formatted(index, checked.damage().get());
-            return new SavedState(state, index, term, written, Optional.of(what));
+        WalCheck.Result walCheck = WalCheck.check(scratch);
+        if (walCheck.damage().isPresent()) {
+            String message = "the log after entry %d: %s".formatted(index, walCheck.damage().get());
+            return new SavedState(state, index, term, writeTime, Optional.of(message));
         }
-        checked.truncateTorn();
+        walCheck.truncateTorn();
         try (RocksLog log = RocksLog.open(scratch)) {
-            return replay(log, new SavedState(state, index, term, written, Optional.empty()));
+            return replay(log, new SavedState(state, index, term, writeTime, Optional.empty()));
         } catch (RocksDBException damage) {
-            String what = "the log after entry %d: %s".formatted(index, damage.getMessage());
-            return new SavedState(state, index, term, written, Optional.of(what));
+            String message = "the log after entry %d: %s".formatted(index, damage.getMessage());
+            return new SavedState(state, index, term, writeTime, Optional.of(message));
         }
     }
 
@@ -107,8 +107,8 @@ public record SavedState(
     }
 
     private static Optional<Path> lastSnapshot(Path directory) throws IOException {
-        try (Stream<Path> found = Files.list(directory)) {
-            return found.filter(each -> indexOf(each) > 0)
+        try (Stream<Path> paths = Files.list(directory)) {
+            return paths.filter(each -> indexOf(each) > 0)
                     .max(Comparator.comparingLong(SavedState::indexOf));
         }
     }
@@ -153,8 +153,8 @@ public record SavedState(
         FileTime last = FileTime.fromMillis(0);
         for (String part : DataDirectory.PARTS) {
             try (Stream<Path> files = Files.walk(root.resolve(part))) {
-                List<Path> written = files.filter(Files::isRegularFile).toList();
-                for (Path file : written) {
+                List<Path> regularFiles = files.filter(Files::isRegularFile).toList();
+                for (Path file : regularFiles) {
                     FileTime time = Files.getLastModifiedTime(file);
                     last = time.compareTo(last) > 0 ? time : last;
                 }

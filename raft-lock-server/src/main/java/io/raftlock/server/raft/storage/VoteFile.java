@@ -45,7 +45,7 @@ final class VoteFile implements Closeable {
         }
     }
 
-    private record Copy(long save, Vote vote) {}
+    private record Copy(long sequence, Vote vote) {}
 
     private static final int COPIES = 2;
 
@@ -55,25 +55,26 @@ final class VoteFile implements Closeable {
     private static final int COPY_BYTES = 4_096;
 
     private static final int MAGIC = 0x564f5431;
-    private static final int CHECKSUM_AT = COPY_BYTES - Integer.BYTES;
+    private static final int CHECKSUM_OFFSET = COPY_BYTES - Integer.BYTES;
 
     private final RandomAccessFile file;
     private final boolean wasHalfDamaged;
 
     /**
-     * The copy that a save writes first: the damaged one, as the other must stay intact until then.
+     * The copy that a save writes first: the damaged one, if any, as the good copy must stay intact
+     * until the damage is repaired.
      */
-    private final int firstSaved;
+    private final int firstCopyToWrite;
 
-    private Copy last;
+    private Copy latestCopy;
 
     private VoteFile(RandomAccessFile file) throws IOException {
         this.file = file;
         @Nullable Copy first = read(0);
         @Nullable Copy second = read(1);
         wasHalfDamaged = first == null || second == null;
-        firstSaved = second == null ? 1 : 0;
-        last = newer(first, second);
+        firstCopyToWrite = second == null ? 1 : 0;
+        latestCopy = newer(first, second);
     }
 
     /** Atomically and durably creates the file with the given vote. */
@@ -94,18 +95,18 @@ final class VoteFile implements Closeable {
     static VoteFile open(Path file) throws IOException {
         // Each write returns when it is on disk, and an interrupt of the thread does not close the
         // file.
-        RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rwd");
+        RandomAccessFile openFile = new RandomAccessFile(file.toFile(), "rwd");
         try {
-            return new VoteFile(opened);
+            return new VoteFile(openFile);
         } catch (IOException failure) {
-            opened.close();
+            openFile.close();
             throw failure;
         }
     }
 
     /** Returns the vote that was saved last. */
     Vote vote() {
-        return last.vote();
+        return latestCopy.vote();
     }
 
     /** Whether one copy was damaged when the file was opened. */
@@ -120,10 +121,10 @@ final class VoteFile implements Closeable {
      *     previous one
      */
     void save(Vote vote) throws IOException {
-        last = new Copy(last.save() + 1, vote);
+        latestCopy = new Copy(latestCopy.sequence() + 1, vote);
         for (int copy = 0; copy < COPIES; copy++) {
-            file.seek((long) (firstSaved + copy) % COPIES * COPY_BYTES);
-            file.write(encode(last));
+            file.seek((long) (firstCopyToWrite + copy) % COPIES * COPY_BYTES);
+            file.write(encode(latestCopy));
         }
     }
 
@@ -144,7 +145,7 @@ final class VoteFile implements Closeable {
     }
 
     private static Copy newer(@Nullable Copy first, @Nullable Copy second) throws IOException {
-        if (first != null && (second == null || first.save() >= second.save())) {
+        if (first != null && (second == null || first.sequence() >= second.sequence())) {
             return first;
         }
         if (second == null) {
@@ -156,26 +157,26 @@ final class VoteFile implements Closeable {
     private static byte[] encode(Copy copy) {
         byte[] name = copy.vote().votedFor().getBytes(StandardCharsets.UTF_8);
         ByteBuffer bytes = ByteBuffer.allocate(COPY_BYTES);
-        bytes.putInt(MAGIC).putLong(copy.save()).putLong(copy.vote().term());
+        bytes.putInt(MAGIC).putLong(copy.sequence()).putLong(copy.vote().term());
         bytes.putInt(name.length).put(name);
-        return bytes.putInt(CHECKSUM_AT, checksum(bytes.array())).array();
+        return bytes.putInt(CHECKSUM_OFFSET, checksum(bytes.array())).array();
     }
 
     private static @Nullable Copy decode(byte[] copy) {
         ByteBuffer bytes = ByteBuffer.wrap(copy);
-        if (bytes.getInt(CHECKSUM_AT) != checksum(copy) || bytes.getInt() != MAGIC) {
+        if (bytes.getInt(CHECKSUM_OFFSET) != checksum(copy) || bytes.getInt() != MAGIC) {
             return null;
         }
-        long save = bytes.getLong();
+        long sequence = bytes.getLong();
         long term = bytes.getLong();
         byte[] name = new byte[bytes.getInt()];
         bytes.get(name);
-        return new Copy(save, new Vote(term, new String(name, StandardCharsets.UTF_8)));
+        return new Copy(sequence, new Vote(term, new String(name, StandardCharsets.UTF_8)));
     }
 
     private static int checksum(byte[] copy) {
         CRC32C sum = new CRC32C();
-        sum.update(copy, 0, CHECKSUM_AT);
+        sum.update(copy, 0, CHECKSUM_OFFSET);
         return (int) sum.getValue();
     }
 }

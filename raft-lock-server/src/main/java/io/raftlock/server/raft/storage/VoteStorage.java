@@ -25,8 +25,8 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /**
- * Stores the term and the vote. If it fails, the engine neither votes nor becomes a candidate. The
- * engine calls it with the node's write lock held.
+ * Stores the term and the vote. If a save fails, the engine neither votes nor becomes a candidate.
+ * The engine calls this class with the node's write lock held.
  */
 public final class VoteStorage implements RaftMetaStorage {
     static final String FILE = "vote";
@@ -47,7 +47,7 @@ public final class VoteStorage implements RaftMetaStorage {
     /** The engine's own file, which earlier versions used. */
     private final Path legacyFile;
 
-    private final BooleanSupplier hasRun;
+    private final BooleanSupplier hasLogOrSnapshot;
     private final Failures failures;
     private final Listener listener;
     private @Nullable NodeImpl node;
@@ -66,15 +66,18 @@ public final class VoteStorage implements RaftMetaStorage {
     /**
      * Creates the storage without touching any file.
      *
-     * @param hasRun returns whether the node has a log or a snapshot, and therefore must have a
-     *     vote
+     * @param hasLogOrSnapshot returns whether the node has a log or a snapshot, and therefore must
+     *     have a vote
      */
     public VoteStorage(
-            Path directory, BooleanSupplier hasRun, Failures failures, Listener listener) {
+            Path directory,
+            BooleanSupplier hasLogOrSnapshot,
+            Failures failures,
+            Listener listener) {
         this.listener = listener;
         this.path = directory.resolve(FILE);
         this.legacyFile = directory.resolve("raft_meta");
-        this.hasRun = hasRun;
+        this.hasLogOrSnapshot = hasLogOrSnapshot;
         this.failures = failures;
     }
 
@@ -96,14 +99,14 @@ public final class VoteStorage implements RaftMetaStorage {
             VoteFile.create(path, firstVote());
         }
         DurableFile.delete(legacyFile);
-        VoteFile opened = VoteFile.open(path);
-        file = opened;
-        Vote vote = opened.vote();
+        VoteFile voteFile = VoteFile.open(path);
+        file = voteFile;
+        Vote vote = voteFile.vote();
         term = vote.term();
         if (!votedFor.parse(vote.votedFor())) {
             throw new DamagedVoteException("names no node: \"" + vote.votedFor() + "\"");
         }
-        if (opened.wasHalfDamaged()) {
+        if (voteFile.wasHalfDamaged()) {
             LOG.warn(
                     "One of the two copies of the node's vote in {} is damaged: the other copy is"
                             + " used and replaces it",
@@ -111,7 +114,7 @@ public final class VoteStorage implements RaftMetaStorage {
         }
         // Saving repairs a damaged copy. It also tests the write path and loads its classes now,
         // rather than while a candidate waits for this node's vote.
-        opened.save(vote);
+        voteFile.save(vote);
     }
 
     private Vote firstVote() throws IOException {
@@ -119,7 +122,7 @@ public final class VoteStorage implements RaftMetaStorage {
             StablePBMeta meta = new ProtoBufFile(legacyFile.toString()).load();
             return new Vote(meta.getTerm(), meta.getVotedfor());
         }
-        if (hasRun.getAsBoolean()) {
+        if (hasLogOrSnapshot.getAsBoolean()) {
             throw new DamagedVoteException("is missing, but the log is there");
         }
         return new Vote(term, votedFor.toString());
@@ -182,18 +185,19 @@ public final class VoteStorage implements RaftMetaStorage {
 
     /** Stops the engine, first recording the reason, which the engine omits. */
     private void report(IOException failure) {
-        String what =
+        String message =
                 "the node's vote in %s cannot be written %s"
                         .formatted(path, DiskFault.explain(path, failure, REPAIR));
-        failures.note(what, failure);
+        failures.note(message, failure);
         if (node != null) {
-            node.onError(new RaftException(ErrorType.ERROR_TYPE_META, RaftError.EIO, "%s", what));
+            node.onError(
+                    new RaftException(ErrorType.ERROR_TYPE_META, RaftError.EIO, "%s", message));
         }
     }
 
-    private boolean refuse(String why) {
-        String what = "the node's vote in %s %s".formatted(path, why);
-        failures.report(what, new IllegalStateException(what));
+    private boolean refuse(String reason) {
+        String message = "the node's vote in %s %s".formatted(path, reason);
+        failures.report(message, new IllegalStateException(message));
         return false;
     }
 }

@@ -36,8 +36,8 @@ final class WalCheck {
     // and payload (4 bytes), length of the payload (2), type (1), payload.
     static final int BLOCK = 32 * 1024;
     static final int HEADER = 7;
-    private static final int LENGTH_AT = 4;
-    private static final int TYPE_AT = 6;
+    private static final int LENGTH_OFFSET = 4;
+    private static final int TYPE_OFFSET = 6;
     private static final int CRC_MASK = 0xa282ead8;
     private static final int CRC_ROTATION = 15;
 
@@ -82,7 +82,7 @@ final class WalCheck {
      * The state of the files in a directory.
      *
      * @param damage a description for the operator, if there is any damage
-     * @param torn undamaged files that end with a torn write, and where that begins
+     * @param torn undamaged files that end with a torn write, each with the offset of that write
      */
     record Result(Optional<String> damage, Map<Path, Integer> torn) {
         Result {
@@ -91,9 +91,10 @@ final class WalCheck {
 
         /** Truncates the files before their torn writes. */
         void truncateTorn() throws IOException {
-            for (Map.Entry<Path, Integer> cut : torn.entrySet()) {
-                try (FileChannel file = FileChannel.open(cut.getKey(), StandardOpenOption.WRITE)) {
-                    file.truncate(cut.getValue());
+            for (Map.Entry<Path, Integer> tornFile : torn.entrySet()) {
+                try (FileChannel file =
+                        FileChannel.open(tornFile.getKey(), StandardOpenOption.WRITE)) {
+                    file.truncate(tornFile.getValue());
                     file.force(true);
                 }
             }
@@ -104,21 +105,21 @@ final class WalCheck {
     static Result check(Path directory) throws IOException {
         List<Path> files = filesOf(directory);
         Map<Path, Integer> torn = new HashMap<>();
-        boolean isFollowed = false;
-        for (int at = files.size() - 1; at >= 0; at--) {
-            Path file = files.get(at);
+        boolean hasLaterRecords = false;
+        for (int i = files.size() - 1; i >= 0; i--) {
+            Path file = files.get(i);
             WalCheck check = new WalCheck(read(file));
-            OptionalLong damage = check.damage(isFollowed);
+            OptionalLong damage = check.damage(hasLaterRecords);
             if (damage.isPresent()) {
-                String what =
+                String message =
                         "file %s is damaged at byte %d"
                                 .formatted(file.getFileName(), damage.getAsLong());
-                return new Result(Optional.of(what), Map.of());
+                return new Result(Optional.of(message), Map.of());
             }
             if (check.isIncomplete()) {
                 torn.put(file, check.endOfRecords);
             }
-            isFollowed |= check.endOfIntact > 0;
+            hasLaterRecords |= check.endOfIntact > 0;
         }
         return new Result(Optional.empty(), torn);
     }
@@ -151,13 +152,13 @@ final class WalCheck {
     /**
      * Returns the offset of the damage in this file, if any.
      *
-     * @param isFollowed whether a later file has records, so that this one cannot end with a torn
-     *     write
+     * @param hasLaterRecords whether a later file has records, so that this one cannot end with a
+     *     torn write
      */
-    private OptionalLong damage(boolean isFollowed) {
+    private OptionalLong damage(boolean hasLaterRecords) {
         boolean isDamaged =
                 isIncomplete()
-                        && (isFollowed
+                        && (hasLaterRecords
                                 || (endOfContent > endOfIntact
                                         && ((isFollowedByRecord(endOfIntact)
                                                         && !isUnsyncedTruncation(endOfIntact))
@@ -171,15 +172,15 @@ final class WalCheck {
     }
 
     /**
-     * Whether the file ends within the fragment that begins here, or one of its sectors was not
-     * written.
+     * Whether the file ends within the fragment that begins at {@code offset}, or one of its
+     * sectors was not written.
      */
-    private boolean isTorn(int at) {
-        int end = endOfFragment(at);
+    private boolean isTorn(int offset) {
+        int end = endOfFragment(offset);
         if (end > bytes.limit()) {
             return true;
         }
-        for (int from = at; from < end; from = from / SECTOR * SECTOR + SECTOR) {
+        for (int from = offset; from < end; from = from / SECTOR * SECTOR + SECTOR) {
             if (isZero(from, Math.min(end, from / SECTOR * SECTOR + SECTOR))) {
                 return true;
             }
@@ -191,18 +192,19 @@ final class WalCheck {
      * Returns the end of the fragment according to its header, or the end of the content if the
      * header is invalid.
      */
-    private int endOfFragment(int at) {
-        if (bytes.limit() - at < HEADER) {
-            return at + HEADER;
+    private int endOfFragment(int offset) {
+        if (bytes.limit() - offset < HEADER) {
+            return offset + HEADER;
         }
         boolean isHeaderValid =
-                bytes.get(at + TYPE_AT) != 0 && lengthAt(at) <= leftInBlock(at) - HEADER;
-        return isHeaderValid ? at + HEADER + lengthAt(at) : endOfContent;
+                bytes.get(offset + TYPE_OFFSET) != 0
+                        && lengthAt(offset) <= leftInBlock(offset) - HEADER;
+        return isHeaderValid ? offset + HEADER + lengthAt(offset) : endOfContent;
     }
 
     private boolean isZero(int from, int to) {
-        for (int at = from; at < to; at++) {
-            if (bytes.get(at) != 0) {
+        for (int offset = from; offset < to; offset++) {
+            if (bytes.get(offset) != 0) {
                 return false;
             }
         }
@@ -210,16 +212,16 @@ final class WalCheck {
     }
 
     private int readRecords() {
-        int at = 0;
-        while (isIntact(at)) {
-            int type = bytes.get(at + TYPE_AT);
-            int end = at + HEADER + lengthAt(at);
+        int offset = 0;
+        while (isIntact(offset)) {
+            int type = bytes.get(offset + TYPE_OFFSET);
+            int end = offset + HEADER + lengthAt(offset);
             if (type != FIRST && type != MIDDLE) {
                 endOfRecords = end;
             }
-            at = skipTrailer(end);
+            offset = skipTrailer(end);
         }
-        return Math.min(at, bytes.limit());
+        return Math.min(offset, bytes.limit());
     }
 
     private int findTrailingZeros() {
@@ -231,46 +233,46 @@ final class WalCheck {
     }
 
     /** Skips the rest of a block if it is too short for a header. */
-    private static int skipTrailer(int at) {
-        return leftInBlock(at) < HEADER ? at + leftInBlock(at) : at;
+    private static int skipTrailer(int offset) {
+        return leftInBlock(offset) < HEADER ? offset + leftInBlock(offset) : offset;
     }
 
-    private static int leftInBlock(int at) {
-        return BLOCK - at % BLOCK;
+    private static int leftInBlock(int offset) {
+        return BLOCK - offset % BLOCK;
     }
 
-    private int maxPayloadAt(int at) {
-        return Math.min(leftInBlock(at), bytes.limit() - at) - HEADER;
+    private int maxPayloadAt(int offset) {
+        return Math.min(leftInBlock(offset), bytes.limit() - offset) - HEADER;
     }
 
-    private int lengthAt(int at) {
-        return Short.toUnsignedInt(bytes.getShort(at + LENGTH_AT));
+    private int lengthAt(int offset) {
+        return Short.toUnsignedInt(bytes.getShort(offset + LENGTH_OFFSET));
     }
 
-    private int crcAt(int at) {
-        return Integer.rotateLeft(bytes.getInt(at) - CRC_MASK, CRC_ROTATION);
+    private int crcAt(int offset) {
+        return Integer.rotateLeft(bytes.getInt(offset) - CRC_MASK, CRC_ROTATION);
     }
 
-    private boolean isIntact(int at) {
-        if (maxPayloadAt(at) < 0 || lengthAt(at) > maxPayloadAt(at)) {
+    private boolean isIntact(int offset) {
+        if (maxPayloadAt(offset) < 0 || lengthAt(offset) > maxPayloadAt(offset)) {
             return false;
         }
         CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(at + TYPE_AT, 1 + lengthAt(at)));
-        return (int) crc.getValue() == crcAt(at);
+        crc.update(bytes.slice(offset + TYPE_OFFSET, 1 + lengthAt(offset)));
+        return (int) crc.getValue() == crcAt(offset);
     }
 
     /**
      * Whether the content matches the checksum for another length or type: then only the header is
      * damaged, and the write is not torn.
      */
-    private boolean isIntactExceptHeader(int at) {
-        for (int type = FULL; type <= LAST && maxPayloadAt(at) >= 0; type++) {
+    private boolean isIntactExceptHeader(int offset) {
+        for (int type = FULL; type <= LAST && maxPayloadAt(offset) >= 0; type++) {
             CRC32C crc = new CRC32C();
             crc.update(type);
-            for (int length = 0; length < maxPayloadAt(at); length++) {
-                crc.update(bytes.get(at + HEADER + length));
-                if ((int) crc.getValue() == crcAt(at)) {
+            for (int length = 0; length < maxPayloadAt(offset); length++) {
+                crc.update(bytes.get(offset + HEADER + length));
+                if ((int) crc.getValue() == crcAt(offset)) {
                     return true;
                 }
             }
@@ -283,10 +285,10 @@ final class WalCheck {
      * a snapshot had replaced, and only the second one is on disk: they were written without an
      * fsync. Nothing else can be missing, as the gap is shorter than any entry.
      */
-    private boolean isUnsyncedTruncation(int missing) {
-        int second = endOfRecord(missing, DELETE_RANGE_BYTES);
+    private boolean isUnsyncedTruncation(int gapOffset) {
+        int second = endOfRecord(gapOffset, DELETE_RANGE_BYTES);
         return isIntact(second)
-                && bytes.get(second + TYPE_AT) == FULL
+                && bytes.get(second + TYPE_OFFSET) == FULL
                 && lengthAt(second) == FAMILY_DELETE_RANGE_BYTES
                 && bytes.get(second + HEADER + BATCH_HEADER_BYTES) == FAMILY_DELETE_RANGE_TYPE
                 && second + HEADER + lengthAt(second) >= endOfContent;
@@ -294,20 +296,20 @@ final class WalCheck {
 
     /** Returns the offset of the next record, given a record's start and payload length. */
     private static int endOfRecord(int start, int length) {
-        int at = skipTrailer(start);
-        int left = length;
-        while (left > leftInBlock(at) - HEADER) {
-            left -= leftInBlock(at) - HEADER;
-            at += leftInBlock(at);
+        int offset = skipTrailer(start);
+        int remainingBytes = length;
+        while (remainingBytes > leftInBlock(offset) - HEADER) {
+            remainingBytes -= leftInBlock(offset) - HEADER;
+            offset += leftInBlock(offset);
         }
-        return skipTrailer(at + HEADER + left);
+        return skipTrailer(offset + HEADER + remainingBytes);
     }
 
     private boolean isFollowedByRecord(int damage) {
-        for (int at = damage + 1; at + HEADER <= bytes.limit(); at++) {
-            int type = bytes.get(at + TYPE_AT);
+        for (int offset = damage + 1; offset + HEADER <= bytes.limit(); offset++) {
+            int type = bytes.get(offset + TYPE_OFFSET);
             // Other fragments may belong to the torn write itself.
-            if ((type == FULL || type == FIRST) && lengthAt(at) > 0 && isIntact(at)) {
+            if ((type == FULL || type == FIRST) && lengthAt(offset) > 0 && isIntact(offset)) {
                 return true;
             }
         }

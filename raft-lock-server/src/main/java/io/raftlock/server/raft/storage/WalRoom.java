@@ -25,9 +25,9 @@ import java.util.List;
  * end of the file (O_APPEND), and RocksDB writes at its own position, which is never beyond the
  * end. Readers treat zeros as the end of the log; {@link WalCheck} handles torn writes there.
  *
- * <p>The space left is counted, not looked up: asking the kernel for the length of a file makes it
- * give the file a new timestamp at the next write (multigrain timestamps), which must be written
- * too.
+ * <p>The space left is counted, not looked up: asking the kernel for the length of a file causes
+ * the next write to update the file's timestamp (multigrain timestamps), and the timestamp must
+ * then be written too.
  */
 final class WalRoom implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalRoom.class);
@@ -64,7 +64,7 @@ final class WalRoom implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Counts an entry of that many bytes for the next write. */
+    /** Counts an entry towards the size of the next write. */
     synchronized void count(int entryBytes) {
         pendingBytes += ENTRY_OVERHEAD_BYTES + entryBytes;
     }
@@ -82,8 +82,8 @@ final class WalRoom implements AutoCloseable {
                 findFile();
                 reserve();
             }
-        } catch (IOException | UncheckedIOException failed) {
-            LOG.debug("No space preallocated for the log in {}", directory, failed);
+        } catch (IOException | UncheckedIOException failure) {
+            LOG.debug("No space preallocated for the log in {}", directory, failure);
             close();
             // Do not retry at the next write, as the disk may be full.
             remainingBytes = CHUNK_BYTES;
@@ -92,11 +92,11 @@ final class WalRoom implements AutoCloseable {
 
     private void findFile() throws IOException {
         List<Path> files = WalCheck.filesOf(directory);
-        Path newest = files.isEmpty() ? null : files.get(files.size() - 1);
-        if (newest != null && !newest.equals(file)) {
+        Path newestFile = files.isEmpty() ? null : files.get(files.size() - 1);
+        if (newestFile != null && !newestFile.equals(file)) {
             close();
-            appender = FileChannel.open(newest, StandardOpenOption.APPEND);
-            file = newest;
+            appender = FileChannel.open(newestFile, StandardOpenOption.APPEND);
+            file = newestFile;
         }
     }
 
@@ -110,13 +110,13 @@ final class WalRoom implements AutoCloseable {
     /** Closes the file; the next write finds the new one. */
     @Override
     public synchronized void close() {
-        FileChannel open = appender;
+        FileChannel channel = appender;
         file = null;
         appender = null;
         remainingBytes = 0;
         try {
-            if (open != null) {
-                open.close();
+            if (channel != null) {
+                channel.close();
             }
         } catch (IOException unimportant) {
             LOG.debug("Cannot close the log in {}", directory, unimportant);
