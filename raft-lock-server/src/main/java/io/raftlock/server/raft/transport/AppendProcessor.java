@@ -21,8 +21,9 @@ import java.util.function.Supplier;
  * <p>A node that was rebuilt from a snapshot has no log before it, but a leader that knew the node
  * earlier continues from its old position. The engine has no entry there to compare with, so the
  * leader steps back one entry at a time, and starts over after one request's worth of entries. If
- * the snapshot covers more than that, this never ends. Skipping is safe because everything in a
- * snapshot is committed, so every leader has the same entries, and both logs agree at its last one.
+ * the snapshot covers more entries than one request holds, the search never ends. Skipping is safe
+ * because everything in a snapshot is committed, so every leader has the same entries, and both
+ * logs agree at the snapshot's last entry.
  *
  * @param snapshot returns the last entry of the snapshot that was loaded last, or 0
  * @param isLogIntact returns false if the request shows that this node has lost entries
@@ -45,21 +46,22 @@ record AppendProcessor(
     }
 
     static AppendEntriesRequest after(LogId snapshot, AppendEntriesRequest request) {
-        long covered = snapshot.getIndex() - request.getPrevLogIndex();
-        if (covered <= 0 || hasNoPosition(request)) {
+        long coveredEntries = snapshot.getIndex() - request.getPrevLogIndex();
+        if (coveredEntries <= 0 || hasNoPosition(request)) {
             return request;
         }
         List<EntryMeta> entries = request.getEntriesList();
-        int dropped = (int) Math.min(covered, entries.size());
-        long bytes = entries.subList(0, dropped).stream().mapToLong(EntryMeta::getDataLen).sum();
+        int droppedEntries = (int) Math.min(coveredEntries, entries.size());
+        long droppedBytes =
+                entries.subList(0, droppedEntries).stream().mapToLong(EntryMeta::getDataLen).sum();
         AppendEntriesRequest.Builder rest =
                 request.toBuilder()
                         .setPrevLogIndex(snapshot.getIndex())
                         .setPrevLogTerm(snapshot.getTerm())
                         .clearEntries()
-                        .addAllEntries(entries.subList(dropped, entries.size()));
+                        .addAllEntries(entries.subList(droppedEntries, entries.size()));
         if (request.hasData()) {
-            rest.setData(request.getData().substring((int) bytes));
+            rest.setData(request.getData().substring((int) droppedBytes));
         }
         return rest.build();
     }
@@ -68,7 +70,7 @@ record AppendProcessor(
      * Whether this is a heartbeat with index 0, which the leader sends during a snapshot transfer
      * and every log accepts. It must pass unchanged: this node's log may no longer reach back to
      * the snapshot that it loaded, and a refusal during a transfer can end the leader's heartbeats
-     * to it for the rest of the term.
+     * to this node for the rest of the term.
      */
     private static boolean hasNoPosition(AppendEntriesRequest request) {
         return request.getPrevLogIndex() == 0 && Heartbeats.isHeartbeat(request);

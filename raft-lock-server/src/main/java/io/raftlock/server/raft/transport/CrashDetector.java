@@ -55,8 +55,8 @@ public final class CrashDetector implements AutoCloseable {
     /**
      * Creates a detector, which must be closed.
      *
-     * @param onCrash runs on the loop and must not block; also called for a node that no longer
-     *     leads
+     * @param onCrash runs on the detector's event loop and must not block; also called for a node
+     *     that no longer leads
      */
     public CrashDetector(TransportSettings settings, Consumer<PeerId> onCrash) {
         this.self = settings.self();

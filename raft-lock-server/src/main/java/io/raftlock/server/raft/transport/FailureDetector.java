@@ -13,14 +13,14 @@ final class FailureDetector {
     static final long MAX_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private boolean isAwaitingAnswer;
-    private long sinceNanos;
+    private long waitingSinceNanos;
     private long timeoutNanos = MIN_TIMEOUT_NANOS;
 
     /** Must be called when a call is sent. */
-    synchronized void callSent(long nanos) {
+    synchronized void callSent(long nowNanos) {
         if (!isAwaitingAnswer) {
             isAwaitingAnswer = true;
-            sinceNanos = nanos;
+            waitingSinceNanos = nowNanos;
         }
     }
 
@@ -31,8 +31,8 @@ final class FailureDetector {
     }
 
     /** Returns whether to close the connection; true only once per connection. */
-    synchronized boolean isSuspect(long nanos) {
-        if (!isAwaitingAnswer || nanos - sinceNanos < timeoutNanos) {
+    synchronized boolean isSuspect(long nowNanos) {
+        if (!isAwaitingAnswer || nowNanos - waitingSinceNanos < timeoutNanos) {
             return false;
         }
         isAwaitingAnswer = false;

@@ -15,14 +15,14 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     /** An event that is fired about twice a second while the bytes of one frame keep arriving. */
     record StillReceiving() {}
 
-    private final RaftMessage.Direction accepted;
+    private final RaftMessage.Direction expectedDirection;
     private boolean isBroken;
     private boolean isInFrame;
     private long noticeDueNanos;
 
-    FrameDecoder(RaftMessage.Direction accepted) {
+    FrameDecoder(RaftMessage.Direction expectedDirection) {
         super(Frame.MAX_FRAME_BYTES, 0, Frame.LENGTH_BYTES, 0, Frame.LENGTH_BYTES);
-        this.accepted = accepted;
+        this.expectedDirection = expectedDirection;
     }
 
     @Override
@@ -51,7 +51,7 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
         isInFrame = false;
         try {
             Frame frame = Frame.decode(bytes);
-            if (frame.type().direction() != accepted) {
+            if (frame.type().direction() != expectedDirection) {
                 throw new MalformedFrameException(frame.type() + " on the wrong side");
             }
             return frame;

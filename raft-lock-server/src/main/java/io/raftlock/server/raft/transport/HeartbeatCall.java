@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A heartbeat that is sent again if it is lost with its connection. The engine would wait for the
- * next one, and steps down after four without a response: resets alone could depose a leader. To
- * the engine, a repeated heartbeat is one that was delayed.
+ * next heartbeat, and a leader steps down after four unanswered ones, so connection resets alone
+ * could depose a leader. To the engine, a repeated heartbeat is one that was delayed.
  */
 final class HeartbeatCall implements InvokeCallback {
     static final int MAX_SENDS = 3;
@@ -43,10 +43,10 @@ final class HeartbeatCall implements InvokeCallback {
 
     @Override
     public void complete(@Nullable Object answer, @Nullable Throwable failure) {
-        long leftMillis = TimeUnit.NANOSECONDS.toMillis(dueNanos - System.nanoTime());
+        long remainingMillis = TimeUnit.NANOSECONDS.toMillis(dueNanos - System.nanoTime());
         if (!(failure instanceof ConnectionLostException)
                 || sends == MAX_SENDS
-                || leftMillis <= 0
+                || remainingMillis <= 0
                 || !link.canReconnect()) {
             callback.complete(answer, failure);
             return;
@@ -55,7 +55,7 @@ final class HeartbeatCall implements InvokeCallback {
             link.call(
                     heartbeat,
                     new HeartbeatCall(link, heartbeat, callback, dueNanos, sends + 1),
-                    leftMillis);
+                    remainingMillis);
         } catch (RemotingException notSent) {
             callback.complete(null, notSent);
         }

@@ -15,23 +15,23 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  *
  * <p>To confirm its leadership, the engine gives all peers the same closure, which stores a
  * response and then, in a separate step, counts whatever is stored. An acceptance that arrives
- * between the two steps of a refusal would count twice, so a refusal is handled alone. Acceptances
- * may overlap: they are interchangeable, and one that waits for its replicator must not hold up the
- * other peers.
+ * between the two steps of a refusal would count twice, so a refusal is handled under an exclusive
+ * lock. Acceptances may overlap: they are interchangeable, and one that waits for its replicator
+ * must not hold up the other peers.
  */
 final class HeartbeatResponses {
-    private final ReadWriteLock handling = new ReentrantReadWriteLock();
+    private final ReadWriteLock responseLock = new ReentrantReadWriteLock();
 
-    InvokeCallback guard(InvokeCallback engine) {
+    InvokeCallback guard(InvokeCallback engineCallback) {
         return new InvokeCallback() {
             @Override
             public void complete(@Nullable Object response, @Nullable Throwable failure) {
                 boolean isRefusal =
                         response instanceof AppendEntriesResponse append && !append.getSuccess();
-                Lock lock = isRefusal ? handling.writeLock() : handling.readLock();
+                Lock lock = isRefusal ? responseLock.writeLock() : responseLock.readLock();
                 lock.lock();
                 try {
-                    engine.complete(response, failure);
+                    engineCallback.complete(response, failure);
                 } finally {
                     lock.unlock();
                 }
@@ -39,7 +39,7 @@ final class HeartbeatResponses {
 
             @Override
             public @Nullable Executor executor() {
-                return engine.executor();
+                return engineCallback.executor();
             }
         };
     }

@@ -30,7 +30,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     private final Channel channel;
     private final SocketWriter writer;
     private final Map<RaftMessage, RpcProcessor<Message>> processors;
-    private final Supplier<SenderFilter> members;
+    private final Supplier<SenderFilter> senderFilter;
     private final ConcurrentMap<String, Object> attributes = new ConcurrentHashMap<>();
 
     private final Introductions introductions;
@@ -41,7 +41,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     private boolean isFromLeader;
     private @Nullable String certifiedSender;
 
-    /** Why all requests except introductions are refused, or null. */
+    /** Why all requests except {@linkplain Introductions introductions} are refused, or null. */
     private @Nullable String refusal;
 
     /**
@@ -53,12 +53,12 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
             Channel channel,
             SocketWriter writer,
             Map<RaftMessage, RpcProcessor<Message>> processors,
-            Supplier<SenderFilter> members,
+            Supplier<SenderFilter> senderFilter,
             Introductions introductions,
             Consumer<String> onLeader) {
         this.onLeader = onLeader;
         this.channel = channel;
-        this.members = members;
+        this.senderFilter = senderFilter;
         this.introductions = introductions;
         this.writer = writer;
         this.processors = processors;
@@ -76,15 +76,15 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
             return;
         }
         if (request.type() == RaftMessage.FORMAT_REQUEST) {
-            introduced(IntroductionText.of(request.body()));
+            checkIntroduction(IntroductionText.of(request.body()));
         } else if (!isIntroduced) {
-            introduced(""); // Older versions send no introduction.
+            checkIntroduction(""); // Older versions send no introduction.
         }
         if (refusal != null && request.type() != RaftMessage.FORMAT_REQUEST) {
             call.sendResponse(error(RaftError.EACCES, refusal));
             return;
         }
-        if (!members.get().accepts(request.body())) {
+        if (!senderFilter.get().accepts(request.body())) {
             call.sendResponse(error(RaftError.EACCES, "is not a member of this cluster"));
             return;
         }
@@ -107,8 +107,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
      * package's threading rules.
      */
     private static Executor executorFor(RaftMessage type, RpcProcessor<Message> processor) {
-        Executor given = processor.executor();
-        return type == RaftMessage.APPEND_ENTRIES_REQUEST || given == null ? Runnable::run : given;
+        Executor processorExecutor = processor.executor();
+        return type == RaftMessage.APPEND_ENTRIES_REQUEST || processorExecutor == null
+                ? Runnable::run
+                : processorExecutor;
     }
 
     /**
@@ -140,7 +142,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     }
 
     /** Accepts or refuses the caller. A later introduction can change the decision. */
-    private void introduced(String introduction) {
+    private void checkIntroduction(String introduction) {
         isIntroduced = true;
         refusal = introductions.checkCaller(introduction);
     }

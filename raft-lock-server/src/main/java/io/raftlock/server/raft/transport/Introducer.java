@@ -13,7 +13,10 @@ import java.net.ConnectException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Introduces a node to others before it is a member, each time on a new connection. */
+/**
+ * Exchanges {@linkplain Introductions introductions} with other nodes, each time on a new
+ * connection. Works even before this node is a member.
+ */
 public final class Introducer implements AutoCloseable {
     private final Endpoint self;
     private final TransportSecurity security;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Encodes introductions as an extra field of the format request and response, which every version
- * supports. Older versions ignore the field and do not send it.
+ * Encodes {@linkplain Introductions introductions} as an extra field of the format request and
+ * response, which every version supports. Older versions ignore the field and do not send it.
  */
 final class IntroductionText {
     private static final int FIELD = 15;
@@ -34,17 +34,17 @@ final class IntroductionText {
 
     /** Returns the highest log format to which the peer allows an automatic upgrade. */
     static int formatLimitIn(Int32Value answer) {
-        List<Long> found = answer.getUnknownFields().getField(FORMAT_LIMIT_FIELD).getVarintList();
-        return found.isEmpty()
+        List<Long> values = answer.getUnknownFields().getField(FORMAT_LIMIT_FIELD).getVarintList();
+        return values.isEmpty()
                 ? answer.getValue()
-                : (int) Math.min(answer.getValue(), found.get(0));
+                : (int) Math.min(answer.getValue(), values.get(0));
     }
 
     /** Returns the introduction in a request or a response, or an empty string. */
     static String of(Message message) {
-        List<ByteString> found =
+        List<ByteString> values =
                 message.getUnknownFields().getField(FIELD).getLengthDelimitedList();
-        return found.isEmpty() ? "" : found.get(0).toStringUtf8();
+        return values.isEmpty() ? "" : values.get(0).toStringUtf8();
     }
 
     /**

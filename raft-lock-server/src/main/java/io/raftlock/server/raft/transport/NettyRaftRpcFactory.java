@@ -11,8 +11,8 @@ import com.alipay.sofa.jraft.util.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes JRaft use this transport instead of Bolt. JRaft finds it as a service, by its higher
- * priority.
+ * Makes JRaft use this transport instead of its default, Bolt. JRaft finds this class as a service,
+ * by its higher priority.
  */
 @SPI(priority = 10)
 public final class NettyRaftRpcFactory implements RaftRpcFactory {
@@ -62,7 +62,7 @@ public final class NettyRaftRpcFactory implements RaftRpcFactory {
     /**
      * Returns false, regardless of RaftOptions. With the pipeline, the engine's own threads would
      * have to handle append requests, and after a connection is reset, a node could be unresponsive
-     * for 15 s while those stop.
+     * for 15 s while those threads stop.
      */
     @Override
     public boolean isReplicatorPipelineEnabled() {

@@ -54,8 +54,9 @@ final class NettyRpcClient implements RpcClient {
     private static final long RECONNECT_MILLIS = 300;
 
     /**
-     * How long the engine may wait, with its write lock held, for a peer that the client reconnects
-     * to anyway: if there is no connection after that, the peer is down.
+     * How long the engine may wait, with its write lock held, for a connection to a member. This
+     * client keeps reconnecting to members anyway, so one that is still unconnected after this time
+     * is down.
      */
     private static final long CONNECT_WAIT_MILLIS = 50;
 
@@ -70,14 +71,14 @@ final class NettyRpcClient implements RpcClient {
     private final ConcurrentMap<Endpoint, PeerLinks> peers = new ConcurrentHashMap<>();
     private final List<ReplicatorGroup> listeners = new CopyOnWriteArrayList<>();
     private final HeartbeatResponses heartbeats = new HeartbeatResponses();
-    private final Future<?> reconnecting;
-    private volatile boolean closed;
+    private final Future<?> reconnectTask;
+    private volatile boolean isClosed;
 
     NettyRpcClient(TransportSettings settings, int connectTimeoutMillis) {
         this.settings = settings;
         this.options =
                 Sockets.client().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis);
-        this.reconnecting =
+        this.reconnectTask =
                 GlobalEventExecutor.INSTANCE.scheduleWithFixedDelay(
                         this::connectPeers, 0, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -87,7 +88,7 @@ final class NettyRpcClient implements RpcClient {
         settings.pings().retain(members);
         settings.replication().retain(members);
         members.stream()
-                .filter(peer -> !closed)
+                .filter(peer -> !isClosed)
                 .forEach(
                         peer -> {
                             links(peer).startConnecting();
@@ -144,8 +145,8 @@ final class NettyRpcClient implements RpcClient {
     /** Closes all connections, which fails the calls that await responses. */
     @Override
     public void shutdown() {
-        closed = true;
-        reconnecting.cancel(false);
+        isClosed = true;
+        reconnectTask.cancel(false);
         peers.values().forEach(PeerLinks::close);
         Future<?> unused = Sockets.stop(loops);
         unused = Sockets.stop(heartbeatLoops);
@@ -159,17 +160,17 @@ final class NettyRpcClient implements RpcClient {
 
     @Override
     public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
-        if (closed) {
+        if (isClosed) {
             return false;
         }
         PeerLink peer = peer(endpoint);
-        boolean ready = peer.isReady();
-        if (!ready && createIfAbsent) {
+        boolean isReady = peer.isReady();
+        if (!isReady && createIfAbsent) {
             // Refusing a call after a mere reset would cost the engine a heartbeat interval.
-            ready = peer.canReconnect();
+            isReady = peer.canReconnect();
             peer.startConnecting();
         }
-        return ready;
+        return isReady;
     }
 
     @Override
@@ -258,14 +259,14 @@ final class NettyRpcClient implements RpcClient {
             Endpoint peer, Message request, InvokeCallback callback, long timeoutMillis)
             throws RemotingException {
         Replication replication = settings.replication();
-        InvokeCallback guarded =
+        InvokeCallback guardedCallback =
                 Heartbeats.isHeartbeat(request) ? heartbeats.guard(callback) : callback;
         replication.sending(request);
         try {
             links(peer)
                     .call(
                             replication.annotate(peer, request),
-                            replication.observe(peer, request, guarded),
+                            replication.observe(peer, request, guardedCallback),
                             timeoutMillis);
         } catch (RemotingException notSent) {
             replication.ended(peer, request, null);
@@ -288,10 +289,10 @@ final class NettyRpcClient implements RpcClient {
                                 newLink(peer, pingLoop, () -> {})));
     }
 
-    private PeerLink newLink(Endpoint peer, EventLoopGroup from, Runnable onConnected) {
+    private PeerLink newLink(Endpoint peer, EventLoopGroup loopGroup, Runnable onConnected) {
         return new PeerLink(
                 new Link(settings.self(), peer, settings.faults()),
-                from.next(),
+                loopGroup.next(),
                 options,
                 settings.security(),
                 settings.introductions(),
@@ -316,7 +317,7 @@ final class NettyRpcClient implements RpcClient {
     }
 
     private void checkOpen() throws RemotingException {
-        if (closed) {
+        if (isClosed) {
             throw new RemotingException("the client is closed");
         }
     }

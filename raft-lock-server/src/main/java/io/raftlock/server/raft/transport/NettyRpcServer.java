@@ -48,16 +48,19 @@ import java.util.function.Supplier;
 public final class NettyRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcServer.class);
 
-    /** More than any cluster needs. Each may hold a frame of maximum length. */
+    /** More than any cluster needs. Each connection may buffer a frame of maximum length. */
     static final int MAX_CONNECTIONS = 64;
 
-    /** Assigned round-robin, so that the few connections of a cluster share none. */
+    /**
+     * The number of event loops. They are assigned round-robin, so each of a cluster's few
+     * connections gets its own.
+     */
     private static final int LOOPS = 12;
 
     private static final WriteBufferWaterMark UNREAD_ANSWERS =
             new WriteBufferWaterMark(512 << 10, 1 << 20);
 
-    private final Endpoint bind;
+    private final Endpoint bindAddress;
     private final TransportSecurity security;
     private final Introductions introductions;
     private final Map<RaftMessage, RpcProcessor<Message>> processors = new ConcurrentHashMap<>();
@@ -65,28 +68,29 @@ public final class NettyRpcServer implements RpcServer {
     private final ConnectionLimit limit = new ConnectionLimit(MAX_CONNECTIONS, CloseOnError.CLOSED);
     private final EventLoopGroup acceptor = Sockets.loops(1, "raft-accept");
     private final EventLoopGroup loops = Sockets.loops(LOOPS, "raft-in");
-    private volatile @Nullable Channel listening;
-    private volatile SenderFilter members = SenderFilter.OPEN;
-    private volatile BiConsumer<String, Channel> leaders = (sender, connection) -> {};
+    private volatile @Nullable Channel serverChannel;
+    private volatile SenderFilter senderFilter = SenderFilter.OPEN;
+    private volatile BiConsumer<String, Channel> leaderListener = (sender, connection) -> {};
     private volatile LogId snapshot = new LogId();
     private volatile Predicate<AppendEntriesRequest> isLogIntact = request -> true;
 
-    NettyRpcServer(Endpoint bind, TransportSecurity security) {
-        this(bind, security, Introductions.NONE);
+    NettyRpcServer(Endpoint bindAddress, TransportSecurity security) {
+        this(bindAddress, security, Introductions.NONE);
     }
 
-    private NettyRpcServer(Endpoint bind, TransportSecurity security, Introductions introductions) {
-        this.bind = bind;
+    private NettyRpcServer(
+            Endpoint bindAddress, TransportSecurity security, Introductions introductions) {
+        this.bindAddress = bindAddress;
         this.introductions = introductions;
         this.security = security;
     }
 
     /** Returns a server for the Raft messages; {@code executor} handles those that may block. */
     public static NettyRpcServer forRaft(
-            Endpoint bind, TransportSettings settings, Executor executor) {
+            Endpoint bindAddress, TransportSettings settings, Executor executor) {
         ProtobufMsgFactory.load();
         NettyRpcServer server =
-                new NettyRpcServer(bind, settings.security(), settings.introductions());
+                new NettyRpcServer(bindAddress, settings.security(), settings.introductions());
         RaftRpcServerFactory.addRaftRequestProcessors(server, executor, executor, null);
         server.processors.computeIfPresent(
                 RaftMessage.REQUEST_VOTE_REQUEST,
@@ -108,7 +112,7 @@ public final class NettyRpcServer implements RpcServer {
      * fails, the server cannot be used any more.
      */
     public void bind() throws IOException {
-        ChannelFuture bound =
+        ChannelFuture bindFuture =
                 Sockets.server()
                         .group(acceptor, loops)
                         .option(ChannelOption.AUTO_READ, false)
@@ -120,23 +124,23 @@ public final class NettyRpcServer implements RpcServer {
                                         admit(channel);
                                     }
                                 })
-                        .bind(bind.getIp(), bind.getPort())
+                        .bind(bindAddress.getIp(), bindAddress.getPort())
                         .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
+        if (!bindFuture.isSuccess()) {
             shutdown();
-            throw bindFailure(bound.cause());
+            throw bindFailure(bindFuture.cause());
         }
-        listening = bound.channel();
+        serverChannel = bindFuture.channel();
     }
 
     private IOException bindFailure(Throwable cause) {
         String reason = String.valueOf(cause.getMessage());
         if (reason.contains("Address already in use")) {
-            BindException taken = new BindException("port " + bind + " is in use");
-            taken.initCause(cause);
-            return taken;
+            BindException portInUse = new BindException("port " + bindAddress + " is in use");
+            portInUse.initCause(cause);
+            return portInUse;
         }
-        return new IOException("cannot listen on " + bind + ": " + reason, cause);
+        return new IOException("cannot listen on " + bindAddress + ": " + reason, cause);
     }
 
     /**
@@ -145,7 +149,7 @@ public final class NettyRpcServer implements RpcServer {
      * had this node's address by mistake, it would follow that cluster's leader.
      */
     public void acceptOnly(Supplier<Set<String>> nodes) {
-        members = new SenderFilter(nodes);
+        senderFilter = new SenderFilter(nodes);
     }
 
     /**
@@ -153,7 +157,7 @@ public final class NettyRpcServer implements RpcServer {
      * connection.
      */
     public void reportLeadersTo(CrashDetector detector, Runnable onLeader) {
-        leaders =
+        leaderListener =
                 (sender, connection) -> {
                     detector.watch(sender, connection);
                     onLeader.run();
@@ -188,26 +192,26 @@ public final class NettyRpcServer implements RpcServer {
                         channel,
                         security.writer(channel),
                         processors,
-                        () -> members,
+                        () -> senderFilter,
                         introductions,
-                        sender -> leaders.accept(sender, channel)));
+                        sender -> leaderListener.accept(sender, channel)));
     }
 
     /**
-     * Starts serving requests. The engine ignores the result, so first call {@link #bind}, which
-     * throws on failure.
+     * Starts serving requests. The engine ignores the result, so first call {@link #bindAddress},
+     * which throws on failure.
      */
     @Override
     public boolean init(@Nullable Void opts) {
         try {
-            if (listening == null) {
+            if (serverChannel == null) {
                 bind();
             }
         } catch (IOException e) {
             LOG.error("Raft server not started", e);
             return false;
         }
-        Channel channel = listening;
+        Channel channel = serverChannel;
         if (channel != null) {
             channel.config().setAutoRead(true);
         }
@@ -217,7 +221,7 @@ public final class NettyRpcServer implements RpcServer {
     /** Returns when the port is free, without waiting for requests that are being handled. */
     @Override
     public void shutdown() {
-        Channel channel = listening;
+        Channel channel = serverChannel;
         if (channel != null) {
             channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
         }
@@ -236,8 +240,8 @@ public final class NettyRpcServer implements RpcServer {
 
     /**
      * Ignores the listener. It is the engine's append processor, which cleans up after the
-     * replicator pipeline. That is off here, and the clean-up can wait 15 s for a thread, with all
-     * append requests waiting for it.
+     * replicator pipeline. The pipeline is disabled here, and the clean-up can wait 15 s for a
+     * thread, with all append requests waiting for it.
      */
     @Override
     public void registerConnectionClosedEventListener(ConnectionClosedEventListener listener) {}
@@ -266,13 +270,13 @@ public final class NettyRpcServer implements RpcServer {
 
     @Override
     public int boundPort() {
-        Channel channel = listening;
+        Channel channel = serverChannel;
         return channel == null ? 0 : ((InetSocketAddress) channel.localAddress()).getPort();
     }
 
     @Override
     public boolean isStarted() {
-        Channel channel = listening;
+        Channel channel = serverChannel;
         return channel != null && channel.isActive();
     }
 }

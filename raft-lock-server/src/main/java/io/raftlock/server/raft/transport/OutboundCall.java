@@ -68,14 +68,14 @@ final class OutboundCall {
         return timeoutMillis;
     }
 
-    /** Whether it is part of a transfer of the log or a snapshot. */
+    /** Whether this call is part of a transfer of the log or a snapshot. */
     boolean isTransfer() {
         return isTransfer;
     }
 
     /**
-     * Returns when it times out, by {@link System#nanoTime}. A transfer may take any time on a slow
-     * link, so its timeout counts from the last progress on its connection.
+     * Returns the time at which this call times out, by {@link System#nanoTime}. A transfer may
+     * take any time on a slow link, so its timeout counts from the last progress on its connection.
      */
     long dueNanos(long progressNanos) {
         long fromNanos = isTransfer && progressNanos - sentNanos > 0 ? progressNanos : sentNanos;
@@ -130,8 +130,8 @@ final class OutboundCall {
 
     /**
      * Called if the executor is full or stopped. A callback that is never run would end its
-     * replicator, so the loop runs it, which breaks a rule of the package. It does not run right
-     * here, as the caller may hold a replicator's lock.
+     * replicator, so the loop runs it, which breaks the package's threading rules. The callback
+     * does not run inline, as the caller may hold a replicator's lock.
      */
     private void completeOnLoop(@Nullable Message answer, @Nullable RemotingException failure) {
         try {

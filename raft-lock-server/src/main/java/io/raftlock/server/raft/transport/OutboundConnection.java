@@ -22,12 +22,12 @@ import java.util.concurrent.TimeUnit;
  * One connection to a peer, with the calls that await responses on it. Any thread makes calls and
  * writes them to the socket; responses are read on the event loop.
  *
- * <p>A call is removed from the table by its response, its timeout or the end of the connection,
- * whichever comes first.
+ * <p>A call is removed from {@link #pendingCalls} by its response, its timeout or the end of the
+ * connection, whichever comes first.
  */
 final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     /** Id of the call that introduces this node; all others have higher ids. */
-    private static final long INTRODUCTION = 0;
+    private static final long INTRODUCTION_CALL_ID = 0;
 
     /**
      * A timer that is later than this was delayed by a busy event loop, which has not read
@@ -46,11 +46,11 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     /** Why the peer's responses are ignored, or null. */
     private volatile @Nullable String refusal;
 
-    /** When a transfer last advanced. Written by the event loop. */
+    /** When a log or snapshot transfer last advanced. Written by the event loop. */
     private volatile long progressNanos = System.nanoTime();
 
     // Guarded by this. Nothing is written and no callback runs with the lock held.
-    private final LongObjectHashMap<OutboundCall> awaiting = new LongObjectHashMap<>();
+    private final LongObjectHashMap<OutboundCall> pendingCalls = new LongObjectHashMap<>();
     private boolean isClosed;
     private boolean isTimerSet;
     private long timerNanos;
@@ -79,14 +79,15 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     /**
-     * Introduces this node. Must come before the first call, so that the peer handles it first, and
-     * introduces itself before it answers anything else. No call waits for that.
+     * Introduces this node. Must come before the first call, so that the peer handles the
+     * introduction first, and introduces itself before it answers anything else. No call waits for
+     * this exchange.
      */
     void introduce() {
-        String own = introductions.own();
-        if (!own.isEmpty()) {
+        String introduction = introductions.own();
+        if (!introduction.isEmpty()) {
             refusal = "it has not introduced itself";
-            Frame frame = Frame.of(INTRODUCTION, IntroductionText.request(own));
+            Frame frame = Frame.of(INTRODUCTION_CALL_ID, IntroductionText.request(introduction));
             writer.send(frame.encode(channel.alloc()), () -> {});
         }
     }
@@ -111,7 +112,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         if (fate.lost()) {
             call.dropFrame();
         } else {
-            after(fate.delay(), () -> writer.send(call.frame(), call::frameWritten));
+            runAfter(fate.delay(), () -> writer.send(call.frame(), call::frameWritten));
         }
     }
 
@@ -125,7 +126,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
             return false;
         }
         setTimer(call.dueNanos(progressNanos));
-        awaiting.put(call.id(), call);
+        pendingCalls.put(call.id(), call);
         return true;
     }
 
@@ -147,7 +148,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     private synchronized @Nullable OutboundCall take(long callId) {
-        return awaiting.remove(callId);
+        return pendingCalls.remove(callId);
     }
 
     // -- on the event loop
@@ -157,7 +158,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         LinkFaults.Fate fate = link.fateOfAnswer(answer.type());
         if (!fate.lost()) {
             detector.answered();
-            after(fate.delay(), () -> settle(answer));
+            runAfter(fate.delay(), () -> handleResponse(answer));
         }
     }
 
@@ -171,8 +172,9 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         }
     }
 
-    private void settle(Frame answer) {
-        if (answer.callId() == INTRODUCTION || answer.type() == RaftMessage.FORMAT_RESPONSE) {
+    private void handleResponse(Frame answer) {
+        if (answer.callId() == INTRODUCTION_CALL_ID
+                || answer.type() == RaftMessage.FORMAT_RESPONSE) {
             refusal = IntroductionText.refusalIn(answer.body());
             if (refusal == null) {
                 refusal = introductions.checkPeer(IntroductionText.of(answer.body()));
@@ -234,11 +236,11 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         }
         isTimerSet = false;
         List<OutboundCall> overdue =
-                awaiting.values().stream()
+                pendingCalls.values().stream()
                         .filter(call -> call.dueNanos(progressNanos) - nowNanos <= 0)
                         .toList();
-        overdue.forEach(call -> awaiting.remove(call.id()));
-        awaiting.values().stream()
+        overdue.forEach(call -> pendingCalls.remove(call.id()));
+        pendingCalls.values().stream()
                 .mapToLong(call -> call.dueNanos(progressNanos))
                 .reduce((one, other) -> one - other < 0 ? one : other)
                 .ifPresent(this::setTimer);
@@ -256,12 +258,12 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
 
     private synchronized List<OutboundCall> takeAll() {
         isClosed = true;
-        List<OutboundCall> all = List.copyOf(awaiting.values());
-        awaiting.clear();
+        List<OutboundCall> all = List.copyOf(pendingCalls.values());
+        pendingCalls.clear();
         return all;
     }
 
-    private void after(Duration delay, Runnable step) {
+    private void runAfter(Duration delay, Runnable step) {
         if (delay.isZero()) {
             step.run();
         } else {

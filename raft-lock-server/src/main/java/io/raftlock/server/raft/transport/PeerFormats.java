@@ -12,7 +12,7 @@ import java.util.function.ToIntFunction;
  * after every connect, since it may have been restarted with another version. Thread-safe.
  */
 public final class PeerFormats {
-    private final int own;
+    private final int newestFormat;
     private final ConcurrentMap<Endpoint, Support> formats = new ConcurrentHashMap<>();
     private volatile int limit;
 
@@ -28,24 +28,25 @@ public final class PeerFormats {
     /**
      * Creates a table with no known peers.
      *
-     * @param own the newest format that this node reads
+     * @param newestFormat the newest format that this node reads
      */
-    public PeerFormats(int own) {
-        this.own = own;
-        limit = own;
+    public PeerFormats(int newestFormat) {
+        this.newestFormat = newestFormat;
+        limit = newestFormat;
     }
 
     /** Sets the limit on automatic format upgrades that this node advertises to its peers. */
     public void hold(int format) {
-        limit = Math.min(own, format);
+        limit = Math.min(newestFormat, format);
     }
 
     int limit() {
         return limit;
     }
 
+    /** Returns the newest format that this node reads. */
     int own() {
-        return own;
+        return newestFormat;
     }
 
     boolean isKnown(Endpoint peer) {
@@ -61,11 +62,11 @@ public final class PeerFormats {
     }
 
     /**
-     * Returns the newest format that this node and those peers read, or 0 if that of any peer is
-     * unknown.
+     * Returns the newest format that this node and all {@code peers} can read, or 0 if any peer's
+     * format is unknown.
      */
     public int ofAll(Collection<Endpoint> peers) {
-        return lowest(own, peers, Support::newest);
+        return lowest(newestFormat, peers, Support::newest);
     }
 
     /** Like {@link #ofAll}, but capped by each node's limit on automatic upgrades. */

@@ -36,7 +36,7 @@ final class PeerLink {
     private final FailureDetector detector = new FailureDetector();
     private final SendWindow window = new SendWindow();
     private final AtomicLong lastCallId = new AtomicLong();
-    private final AtomicReference<@Nullable Promise<OutboundConnection>> latest =
+    private final AtomicReference<@Nullable Promise<OutboundConnection>> latestAttempt =
             new AtomicReference<>();
 
     /** Whether the last completed connection attempt succeeded. Cleared by {@link #close}. */
@@ -63,7 +63,7 @@ final class PeerLink {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        prepare(channel, security, introductions);
+                                        initPipeline(channel, security, introductions);
                                     }
                                 });
     }
@@ -78,7 +78,7 @@ final class PeerLink {
 
     /** Whether a call would be written at once. */
     boolean isReady() {
-        Promise<OutboundConnection> attempt = latest.get();
+        Promise<OutboundConnection> attempt = latestAttempt.get();
         return attempt != null && isUp(attempt) && window.isOpen();
     }
 
@@ -89,7 +89,7 @@ final class PeerLink {
 
     /** Whether the peer has introduced itself and its responses are accepted. */
     boolean isAccepted() {
-        Promise<OutboundConnection> attempt = latest.get();
+        Promise<OutboundConnection> attempt = latestAttempt.get();
         return attempt != null && isUp(attempt) && attempt.getNow().isAccepted();
     }
 
@@ -97,13 +97,13 @@ final class PeerLink {
         Promise<OutboundConnection> unused = attempt();
     }
 
-    /** Connects, and calls {@code failed} if that fails. */
-    void connectOr(Consumer<Throwable> failed) {
+    /** Connects, and calls {@code onFailure} if that fails. */
+    void connectOr(Consumer<Throwable> onFailure) {
         attempt()
                 .addListener(
                         done -> {
                             if (!done.isSuccess()) {
-                                failed.accept(done.cause());
+                                onFailure.accept(done.cause());
                             }
                         });
     }
@@ -165,7 +165,7 @@ final class PeerLink {
 
     void close() {
         wasReachable = false;
-        Promise<OutboundConnection> attempt = latest.get();
+        Promise<OutboundConnection> attempt = latestAttempt.get();
         if (attempt != null) {
             attempt.addListener(
                     (Future<OutboundConnection> done) -> {
@@ -182,12 +182,12 @@ final class PeerLink {
      */
     private Promise<OutboundConnection> attempt() {
         while (true) {
-            Promise<OutboundConnection> current = latest.get();
+            Promise<OutboundConnection> current = latestAttempt.get();
             if (current != null && (!current.isDone() || isUp(current))) {
                 return current;
             }
             Promise<OutboundConnection> next = loop.newPromise();
-            if (latest.compareAndSet(current, next)) {
+            if (latestAttempt.compareAndSet(current, next)) {
                 connectOnLoop(next);
                 return next;
             }
@@ -211,8 +211,8 @@ final class PeerLink {
     }
 
     private void connect(Promise<OutboundConnection> attempt) {
-        ChannelFuture connected = bootstrap.connect(link.peer().getIp(), link.peer().getPort());
-        connected.addListener(
+        ChannelFuture connectFuture = bootstrap.connect(link.peer().getIp(), link.peer().getPort());
+        connectFuture.addListener(
                 done -> {
                     wasReachable = done.isSuccess();
                     if (!done.isSuccess()) {
@@ -220,13 +220,13 @@ final class PeerLink {
                         return;
                     }
                     OutboundConnection connection =
-                            connected.channel().pipeline().get(OutboundConnection.class);
+                            connectFuture.channel().pipeline().get(OutboundConnection.class);
                     if (connection == null) {
                         // The connection was closed at once, and its handlers are gone.
                         attempt.setFailure(new ClosedChannelException());
                         return;
                     }
-                    ready(connection, attempt);
+                    finishConnect(connection, attempt);
                 });
     }
 
@@ -234,13 +234,14 @@ final class PeerLink {
      * Introduces this node on each new connection, including those for heartbeats, before any call
      * is made. Runs on the event loop.
      */
-    private void ready(OutboundConnection connection, Promise<OutboundConnection> attempt) {
+    private void finishConnect(OutboundConnection connection, Promise<OutboundConnection> attempt) {
         connection.introduce();
         attempt.setSuccess(connection);
         onConnected.run();
     }
 
-    private void prepare(Channel channel, TransportSecurity security, Introductions introductions) {
+    private void initPipeline(
+            Channel channel, TransportSecurity security, Introductions introductions) {
         security.secureOutbound(channel.pipeline(), link.peer());
         Pipelines.addFraming(
                 channel.pipeline(),

@@ -29,12 +29,14 @@ public final class PeerPings {
 
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long TIMEOUT_MILLIS = 3_000;
+
+    /** A peer that has not responded for this long counts as unreachable. */
     static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * The prefix of the client address in a response. Older versions respond with different text.
      */
-    private static final String CLIENT = "client=";
+    private static final String CLIENT_PREFIX = "client=";
 
     private static final PingRequest PING = PingRequest.newBuilder().setSendTimestamp(0).build();
 
@@ -97,8 +99,10 @@ public final class PeerPings {
             replies.remove(peer);
             return;
         }
-        Reply last = replies.get(peer);
-        if (!isUrgent && last != null && nanos.getAsLong() - last.nanos() < INTERVAL_NANOS) {
+        Reply previousReply = replies.get(peer);
+        if (!isUrgent
+                && previousReply != null
+                && nanos.getAsLong() - previousReply.nanos() < INTERVAL_NANOS) {
             return;
         }
         try {
@@ -118,7 +122,8 @@ public final class PeerPings {
     void answered(Endpoint peer, ErrorResponse reply) {
         if (reply.getErrorCode() == 0) {
             String text = reply.getErrorMsg();
-            String address = text.startsWith(CLIENT) ? text.substring(CLIENT.length()) : "";
+            String address =
+                    text.startsWith(CLIENT_PREFIX) ? text.substring(CLIENT_PREFIX.length()) : "";
             replies.put(
                     peer,
                     new Reply(
@@ -131,7 +136,7 @@ public final class PeerPings {
     ErrorResponse ownReply() {
         return ErrorResponse.newBuilder()
                 .setErrorCode(0)
-                .setErrorMsg(CLIENT + ownClientAddress)
+                .setErrorMsg(CLIENT_PREFIX + ownClientAddress)
                 .setUnknownFields(ownReport)
                 .build();
     }

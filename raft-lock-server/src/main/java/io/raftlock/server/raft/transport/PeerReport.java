@@ -10,9 +10,9 @@ import java.util.Optional;
  * A node's report on its own progress. It travels in a field of the response to a ping, which older
  * versions ignore.
  *
- * @param position the last entry that it has both synced and applied
+ * @param position the last entry that the node has both synced and applied
  * @param delayMillis the longest time for which its work has recently been pending
- * @param handovers how many leaders in a row have given way without the cluster recovering
+ * @param handovers how many leaders in a row have yielded leadership without the cluster recovering
  * @param isStalled whether its work has stopped, or is too slow to be of use
  * @param leaderId the leader that its engine knows, or empty
  * @param obstacle why it cannot grant locks although it leads, or empty

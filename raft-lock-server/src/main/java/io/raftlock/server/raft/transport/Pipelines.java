@@ -8,8 +8,10 @@ final class Pipelines {
     private Pipelines() {}
 
     static void addFraming(
-            ChannelPipeline pipeline, RaftMessage.Direction accepted, ChannelHandler... handlers) {
-        pipeline.addLast(new FrameDecoder(accepted));
+            ChannelPipeline pipeline,
+            RaftMessage.Direction expectedDirection,
+            ChannelHandler... handlers) {
+        pipeline.addLast(new FrameDecoder(expectedDirection));
         pipeline.addLast(handlers);
         pipeline.addLast(CloseOnError.INSTANCE);
     }

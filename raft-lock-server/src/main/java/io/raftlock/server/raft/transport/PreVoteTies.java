@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
  * election timeout. A node with a longer log always goes first, as this node would never get its
  * vote.
  *
- * <p>It only denies pre-votes. They ask whether an election could succeed, and are not binding:
- * denying one can delay an election, but never leads to two leaders. Thread-safe.
+ * <p>This class only denies pre-votes, which ask whether an election could succeed, and are not
+ * binding: denying one can delay an election, but never leads to two leaders. Thread-safe.
  */
 final class PreVoteTies {
     /** Longer than a pre-vote and the vote after it, much shorter than an election timeout. */
@@ -29,7 +29,7 @@ final class PreVoteTies {
 
     private final String self;
     private final LongSupplier nanoTime;
-    private final AtomicReference<Activity> last;
+    private final AtomicReference<Activity> lastActivity;
 
     /**
      * Creates the object that a node's client and server share.
@@ -40,35 +40,39 @@ final class PreVoteTies {
         this.self = self;
         this.nanoTime = nanoTime;
         long longAgo = nanoTime.getAsLong() - WINDOW_NANOS;
-        last = new AtomicReference<>(new Activity(longAgo, new LogId(), longAgo));
+        lastActivity = new AtomicReference<>(new Activity(longAgo, new LogId(), longAgo));
     }
 
     /** Whether this node may request pre-votes: not right after it has granted one. */
     boolean mayRequest(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();
-        Activity seen = seen();
-        while (!isRecent(seen.grantedNanos, nowNanos)) {
-            if (last.compareAndSet(
-                    seen, new Activity(nowNanos, endOfLog(request), seen.grantedNanos))) {
+        Activity activity = currentActivity();
+        while (!isRecent(activity.grantedNanos, nowNanos)) {
+            if (lastActivity.compareAndSet(
+                    activity, new Activity(nowNanos, endOfLog(request), activity.grantedNanos))) {
                 return true;
             }
-            seen = seen();
+            activity = currentActivity();
         }
         return false;
     }
 
-    /** Whether this node may grant the pre-vote: not if it requests them too and goes first. */
+    /**
+     * Whether this node may grant the pre-vote: not if it has just requested pre-votes itself and
+     * goes first. It goes first if its address sorts first and the requester's log is no newer.
+     */
     boolean mayGrant(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();
-        Activity seen = seen();
-        while (!isRecent(seen.requestedNanos, nowNanos)
+        Activity activity = currentActivity();
+        while (!isRecent(activity.requestedNanos, nowNanos)
                 || self.compareTo(request.getServerId()) > 0
-                || endOfLog(request).compareTo(seen.lastEntry) > 0) {
-            if (last.compareAndSet(
-                    seen, new Activity(seen.requestedNanos, seen.lastEntry, nowNanos))) {
+                || endOfLog(request).compareTo(activity.lastEntry) > 0) {
+            if (lastActivity.compareAndSet(
+                    activity,
+                    new Activity(activity.requestedNanos, activity.lastEntry, nowNanos))) {
                 return true;
             }
-            seen = seen();
+            activity = currentActivity();
         }
         return false;
     }
@@ -77,8 +81,8 @@ final class PreVoteTies {
         return new LogId(request.getLastLogIndex(), request.getLastLogTerm());
     }
 
-    private Activity seen() {
-        return Objects.requireNonNull(last.get());
+    private Activity currentActivity() {
+        return Objects.requireNonNull(lastActivity.get());
     }
 
     private static boolean isRecent(long nanos, long nowNanos) {

@@ -21,8 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Observes what a leader sends to its followers and what they acknowledge, and can withdraw a node
- * from leading. Takes no engine locks, so it works while the engine is blocked. Thread-safe.
+ * Observes what a leader sends to its followers and what they acknowledge, and can {@linkplain
+ * #setWithdrawn withdraw} a node from leadership. Takes no engine locks, so it works while the
+ * engine is blocked. Thread-safe.
  */
 public final class Replication {
     /** A field of append requests that the engine and older versions ignore. */
@@ -76,7 +77,9 @@ public final class Replication {
         snapshotIndex = index;
     }
 
-    /** Whether a follower is receiving a snapshot, or entries that the next one would truncate. */
+    /**
+     * Whether a follower is receiving a snapshot, or entries that the next snapshot would truncate.
+     */
     public boolean isFollowerCatchingUp() {
         long now = System.nanoTime();
         return (snapshotTransfers.get() > 0 && rejectedIndex != snapshotIndex)
@@ -94,7 +97,10 @@ public final class Replication {
         return values.isEmpty() ? 0 : values.get(0);
     }
 
-    /** Adds the {@link #acknowledgedIndex} to a heartbeat or a probe. */
+    /**
+     * Adds the {@link #acknowledgedIndex} to a heartbeat, or to a probe for the end of the
+     * follower's log.
+     */
     Message annotate(Endpoint peer, Message request) {
         if (!(request instanceof AppendEntriesRequest append) || append.getEntriesCount() > 0) {
             return request;
@@ -145,17 +151,17 @@ public final class Replication {
     }
 
     /** Returns a callback that calls {@link #ended} before the engine learns the outcome. */
-    InvokeCallback observe(Endpoint peer, Message request, InvokeCallback engine) {
+    InvokeCallback observe(Endpoint peer, Message request, InvokeCallback engineCallback) {
         return new InvokeCallback() {
             @Override
             public void complete(@Nullable Object response, @Nullable Throwable failure) {
                 ended(peer, request, response);
-                engine.complete(response, failure);
+                engineCallback.complete(response, failure);
             }
 
             @Override
             public @Nullable Executor executor() {
-                return engine.executor();
+                return engineCallback.executor();
             }
         };
     }

@@ -19,7 +19,7 @@ final class SenderFilter {
     static final SenderFilter OPEN = new SenderFilter(Set::of);
 
     private final Supplier<Set<String>> members;
-    private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
+    private final AtomicLong lastLogNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
 
     /**
      * Creates a filter.
@@ -43,8 +43,9 @@ final class SenderFilter {
 
     private void logRefusal(String sender) {
         long now = System.nanoTime();
-        long last = loggedNanos.get();
-        if (now - last >= LOG_INTERVAL_NANOS && loggedNanos.compareAndSet(last, now)) {
+        long previousLogNanos = lastLogNanos.get();
+        if (now - previousLogNanos >= LOG_INTERVAL_NANOS
+                && lastLogNanos.compareAndSet(previousLogNanos, now)) {
             LOG.warn(
                     "Requests from {} are refused, as it is not a member: it belongs to"
                             + " another cluster with the same name, which has this node's"

@@ -11,9 +11,9 @@ import io.raftlock.server.wire.SocketWriter;
  * Adds encryption and authentication to new connections, at the head of their pipelines. Called on
  * the event loop of the connection before any byte is sent or read.
  *
- * <p>A connect does not wait for the handshake, which needs the peer's process, and that may be
- * waiting for this one. The handler must buffer frames until the handshake is complete. If the
- * handshake fails, it must close the connection, which fails the calls on it.
+ * <p>A connect does not wait for the handshake, because the handshake needs the peer's process,
+ * which may itself be waiting for this node. The handler must buffer frames until the handshake is
+ * complete. If the handshake fails, it must close the connection, which fails the calls on it.
  */
 public interface TransportSecurity {
     /**
@@ -39,7 +39,7 @@ public interface TransportSecurity {
 
     void secureOutbound(ChannelPipeline pipeline, Endpoint peer);
 
-    /** Returns the writer for a connection to which this has been applied. */
+    /** Returns the writer for a connection that this object has secured. */
     default SocketWriter writer(Channel channel) {
         return SocketWriter.through(channel);
     }
