@@ -29,8 +29,8 @@ public interface EntryObserver {
     void applied(long index, long term, ByteBuffer entry);
 
     /**
-     * Called before an entry is decoded and applied. With {@link #afterEntry}, which follows on the
-     * same thread, it lets an observer measure what the entry costs.
+     * Called before an entry is decoded and applied. {@link #afterEntry} follows on the same
+     * thread, so an observer can measure what the entry costs.
      */
     default void beforeEntry(long index) {}
 
@@ -49,12 +49,12 @@ public interface EntryObserver {
             return ServiceLoader.load(EntryObserver.class).stream()
                     .map(ServiceLoader.Provider::get)
                     .toList();
-        } catch (ServiceConfigurationError broken) {
-            Throwable cause = broken.getCause() == null ? broken : broken.getCause();
+        } catch (ServiceConfigurationError error) {
+            Throwable cause = error.getCause() == null ? error : error.getCause();
             throw new NodeStartException(
                     "an entry observer cannot be created: correct it, or remove it from the class"
-                            + " path (%s: %s)".formatted(broken.getMessage(), cause),
-                    broken);
+                            + " path (%s: %s)".formatted(error.getMessage(), cause),
+                    error);
         }
     }
 }

@@ -14,20 +14,22 @@ public final class Failures {
     /** Long enough to send the message that asks another member to take over leadership. */
     private static final Duration HANDOVER_TIME = Duration.ofMillis(200);
 
+    /** A fatal failure; {@code what} is the message for the operator. */
     public record Failure(String what, Throwable cause) {}
 
     private final FatalHandler handler;
-    private final AtomicReference<@Nullable Failure> first = new AtomicReference<>();
+    private final AtomicReference<@Nullable Failure> firstFailure = new AtomicReference<>();
     private final AtomicBoolean isReported = new AtomicBoolean();
-    private volatile boolean started;
+    private volatile boolean isStarted;
 
     public Failures(FatalHandler handler) {
         this.handler = handler;
     }
 
+    /** Records a failure and, if startup is complete, passes the first one to the fatal handler. */
     public void report(String what, Throwable cause) {
         Failure failure = note(what, cause);
-        if (started && isReported.compareAndSet(false, true)) {
+        if (isStarted && isReported.compareAndSet(false, true)) {
             handler.fatal(failure.what(), failure.cause());
         }
     }
@@ -51,17 +53,17 @@ public final class Failures {
     }
 
     /**
-     * Records why the engine is about to fail, as it does not know the reason itself. Returns the
-     * first failure.
+     * Records a failure without calling the fatal handler, and returns the first one recorded. Call
+     * this before the engine fails, because the engine's own error omits the reason.
      */
     public Failure note(String what, Throwable cause) {
-        Failure fresh = new Failure(what, cause);
-        Failure before = first.compareAndExchange(null, fresh);
-        return before == null ? fresh : before;
+        Failure newFailure = new Failure(what, cause);
+        Failure earlierFailure = firstFailure.compareAndExchange(null, newFailure);
+        return earlierFailure == null ? newFailure : earlierFailure;
     }
 
     public boolean haveOccurred() {
-        return first.get() != null;
+        return firstFailure.get() != null;
     }
 
     /**
@@ -69,14 +71,14 @@ public final class Failures {
      * was none, in which case a later failure goes to the fatal handler.
      */
     public @Nullable Failure started() {
-        started = true;
-        Failure failure = first.get();
+        isStarted = true;
+        Failure failure = firstFailure.get();
         return failure != null && isReported.compareAndSet(false, true) ? failure : null;
     }
 
     /** Returns why the start failed, or null if that is unknown. Nothing is reported after this. */
     public @Nullable Failure startFailed() {
         isReported.set(true);
-        return first.get();
+        return firstFailure.get();
     }
 }

@@ -8,9 +8,9 @@ package io.raftlock.server.raft;
  * @param electionDelayMillis the maximum jitter added to a candidate's wait for votes; up to a
  *     third of it is added to the interval at which a follower checks its leader
  * @param snapshotIntervalSeconds how often to check whether a snapshot is due, or 0 for never
- * @param snapshotMargin number of entries applied since the last snapshot that makes one due
+ * @param snapshotMargin how many entries must be applied after a snapshot before the next is due
  * @param entriesInFlight the maximum number of entries that a leader has in flight
- * @param outstandingCommands the maximum number of client commands awaiting a verdict; further
+ * @param outstandingCommands the maximum number of client commands awaiting a result; further
  *     commands are refused
  */
 public record Tuning(

@@ -1,4 +1,7 @@
-/** Types shared by the Raft packages and the rest of the server. */
+/**
+ * Types shared by the Raft packages and the rest of the server. In these packages, <i>the
+ * engine</i> is JRaft, the library that implements Raft.
+ */
 @NullMarked
 package io.raftlock.server.raft;
 
