@@ -34,10 +34,10 @@ sealed interface Answer {
      * or did not report it in time.
      *
      * @param members the members according to the node's log
-     * @param membership its copy of the replicated membership, with all addresses
-     * @param view its view of the cluster
-     * @param info its version and start time
-     * @param progress the progress of its cluster
+     * @param membership the node's copy of the replicated membership, with all addresses
+     * @param view the node's view of the cluster
+     * @param info the node's version and start time
+     * @param progress the progress of the node's cluster
      */
     record Up(
             Endpoint endpoint,
@@ -76,10 +76,10 @@ sealed interface Answer {
         Optional<ClusterHealth> health() {
             return view.map(ClusterView::members)
                     .map(
-                            all ->
+                            memberViews ->
                                     progress.isPresent()
-                                            ? new ClusterHealth(all, progress.get())
-                                            : new ClusterHealth(all));
+                                            ? new ClusterHealth(memberViews, progress.get())
+                                            : new ClusterHealth(memberViews));
         }
 
         /**
@@ -101,6 +101,7 @@ sealed interface Answer {
             return status.role().equals(StatusReport.LEADER);
         }
 
+        /** Whether the node is running but does not take part in the cluster yet. */
         boolean isNotStarted() {
             return status.role().equals(NOT_STARTED);
         }

@@ -24,7 +24,9 @@ import java.util.HexFormat;
  * converters then refuse such bytes in a name, and restore them in a path.
  */
 final class Arguments {
+    /** An invalid byte {@code b} is kept as the surrogate {@code ESCAPE + b}. */
     private static final int ESCAPE = 0xDC00;
+
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
 
     private Arguments() {}
@@ -33,27 +35,27 @@ final class Arguments {
      * Returns the arguments of this process, falling back to the JVM's decoding if the raw bytes
      * are unavailable.
      */
-    static String[] ofProcess(String[] decoded) {
-        if (Arrays.stream(decoded).allMatch(Arguments::isAscii)) {
-            return decoded;
+    static String[] ofProcess(String[] jvmArguments) {
+        if (Arrays.stream(jvmArguments).allMatch(Arguments::isAscii)) {
+            return jvmArguments;
         }
         String[] words;
         try {
             words = Files.readString(COMMAND_LINE, ISO_8859_1).split("\0", -1);
         } catch (IOException notLinux) {
-            return decoded;
+            return jvmArguments;
         }
-        int first = words.length - 1 - decoded.length;
-        String[] exact = decoded.clone();
-        for (int at = Math.max(0, -first); at < decoded.length; at++) {
+        int first = words.length - 1 - jvmArguments.length;
+        String[] arguments = jvmArguments.clone();
+        for (int at = Math.max(0, -first); at < jvmArguments.length; at++) {
             byte[] bytes = words[first + at].getBytes(ISO_8859_1);
-            // They differ if the arguments come from an argument file of the JVM, or from another
-            // main class.
-            if (new String(bytes, localeCharset()).equals(decoded[at])) {
-                exact[at] = decode(bytes);
+            // The raw bytes do not match if the arguments come from an argument file of the JVM, or
+            // from another main class.
+            if (new String(bytes, localeCharset()).equals(jvmArguments[at])) {
+                arguments[at] = decode(bytes);
             }
         }
-        return exact;
+        return arguments;
     }
 
     /** Converts a name or a prefix, which must mean the same in every locale. */
@@ -126,7 +128,8 @@ final class Arguments {
      * already replaced.
      */
     private static boolean isUtf8(String argument) {
-        return argument.codePoints().noneMatch(each -> isEscape(each) || each == '\uFFFD');
+        return argument.codePoints()
+                .noneMatch(codePoint -> isEscape(codePoint) || codePoint == '\uFFFD');
     }
 
     private static boolean isEscape(int codePoint) {
@@ -134,7 +137,7 @@ final class Arguments {
     }
 
     private static boolean isAscii(String argument) {
-        return argument.chars().allMatch(each -> each < 0x80);
+        return argument.chars().allMatch(codePoint -> codePoint < 0x80);
     }
 
     private static Charset localeCharset() {

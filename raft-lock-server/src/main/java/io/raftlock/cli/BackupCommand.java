@@ -66,10 +66,10 @@ final class BackupCommand implements Callable<Integer> {
 
     private int toFile(Path target) throws IOException, InterruptedException {
         requireReplaceable(target);
-        // Spool the download, so that nothing is left behind if the command is killed during it.
+        // Download to a self-deleting file, so that a killed download leaves nothing behind.
         try (FileChannel spool =
                 StandardStreams.spoolFile(target.toAbsolutePath().resolveSibling("."))) {
-            Backup written = download(spool);
+            Backup backup = download(spool);
             try (OutputFile out =
                     OutputFile.draft(
                             target, PARTIAL_SUFFIX, Channels.newInputStream(spool.position(0)))) {
@@ -81,7 +81,7 @@ final class BackupCommand implements Callable<Integer> {
                     out.create();
                 }
             }
-            report(written, spool.size(), output.out());
+            report(backup, spool.size(), output.out());
             return ExitCode.OK;
         }
     }
@@ -109,7 +109,7 @@ final class BackupCommand implements Callable<Integer> {
     private int toStandardOutput() throws IOException, InterruptedException {
         StandardStreams.refuseTerminal(1, "redirect the output, or specify a file");
         try (FileChannel spool = StandardStreams.spoolFile()) {
-            Backup written = download(spool);
+            Backup backup = download(spool);
             Channels.newInputStream(spool.position(0)).transferTo(StandardOutput.stream());
             if (StandardOutput.stream().checkError()) {
                 throw new CommandException(
@@ -117,7 +117,7 @@ final class BackupCommand implements Callable<Integer> {
                         "the backup could not be written completely to standard output: check the"
                                 + " process that reads it, and the free space");
             }
-            report(written, spool.size(), output.err());
+            report(backup, spool.size(), output.err());
             return ExitCode.OK;
         }
     }
@@ -138,27 +138,27 @@ final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private void report(Backup written, long bytes, PrintWriter to) {
-        int sessions = written.state().sessions().size();
-        int locks = written.state().locks().size();
-        to.println(
+    private void report(Backup backup, long bytes, PrintWriter writer) {
+        int sessions = backup.state().sessions().size();
+        int locks = backup.state().locks().size();
+        writer.println(
                 output.isJson()
                         ? JsonText.indented(
                                 JsonText.object()
                                         .put("file", String.valueOf(file))
-                                        .put("cluster", written.cluster())
-                                        .put("taken", written.taken().toString())
+                                        .put("cluster", backup.cluster())
+                                        .put("taken", backup.taken().toString())
                                         .put("sessions", sessions)
                                         .put("locks", locks)
                                         .put("bytes", bytes))
                         : "%s: cluster %s at %s, %d sessions, %d locks, %d bytes"
                                 .formatted(
                                         file,
-                                        written.cluster(),
-                                        written.taken(),
+                                        backup.cluster(),
+                                        backup.taken(),
                                         sessions,
                                         locks,
                                         bytes));
-        to.flush();
+        writer.flush();
     }
 }

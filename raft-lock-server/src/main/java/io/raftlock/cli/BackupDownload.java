@@ -30,6 +30,7 @@ record BackupDownload(LeaderCalls leader, String secret, ProgressLines progress)
                 "the leader kept changing during the backup: try again when the cluster is stable");
     }
 
+    /** Downloads one backup. Returns false if the leader does not have its remaining parts. */
     private boolean tryDownload(FileChannel file) throws IOException, InterruptedException {
         long backupId = 0;
         long length = 1;
@@ -43,7 +44,7 @@ record BackupDownload(LeaderCalls leader, String secret, ProgressLines progress)
                     int unused = file.write(bytes);
                 }
                 progress.show("%d of %d bytes".formatted(file.position(), length));
-            } else if (isGone(answer) && backupId != 0) {
+            } else if (isUnknownBackup(answer) && backupId != 0) {
                 return false;
             } else if (answer instanceof Response.Refused refused) {
                 throw new CommandException(ExitCode.CANNOT_START, refused.message());
@@ -55,7 +56,7 @@ record BackupDownload(LeaderCalls leader, String secret, ProgressLines progress)
         return true;
     }
 
-    private static boolean isGone(Response answer) {
+    private static boolean isUnknownBackup(Response answer) {
         return answer instanceof Response.Refused refused && refused.code() == ErrorCode.MALFORMED;
     }
 }

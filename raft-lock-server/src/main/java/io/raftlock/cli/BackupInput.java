@@ -32,13 +32,13 @@ final class BackupInput {
             if (StandardStreams.isDash(file)) {
                 StandardStreams.refuseTerminal(
                         0, "pipe a backup into the command, or specify a file");
-                return spooled(System.in, nameOf(file));
+                return readViaSpoolFile(System.in, nameOf(file));
             }
             if (Files.isRegularFile(file)) {
                 return Backup.read(file);
             }
             try (InputStream pipe = Files.newInputStream(file)) {
-                return spooled(pipe, nameOf(file));
+                return readViaSpoolFile(pipe, nameOf(file));
             }
         } catch (BackupException refused) {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));
@@ -54,7 +54,8 @@ final class BackupInput {
      * Reads a stream through a temporary file, because the trailing checksum must be verified
      * before anything is decoded.
      */
-    private static Backup spooled(InputStream in, String name) throws IOException, BackupException {
+    private static Backup readViaSpoolFile(InputStream in, String name)
+            throws IOException, BackupException {
         try (FileChannel spool = StandardStreams.spoolFile()) {
             OutputStream out = Channels.newOutputStream(spool);
             // Check the header first: other input, such as /dev/zero, may never end.

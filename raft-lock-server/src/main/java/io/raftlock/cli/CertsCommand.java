@@ -50,7 +50,7 @@ final class CertsCommand implements Callable<Integer> {
 
     private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
-    private final ObjectNode written = JsonText.object();
+    private final ObjectNode jsonResult = JsonText.object();
 
     @Mixin private Output output = new Output();
 
@@ -84,7 +84,7 @@ final class CertsCommand implements Callable<Integer> {
     public Integer call() {
         Path out = Objects.requireNonNull(folder);
         nodes.keySet().forEach(CertsCommand::requireFileName);
-        nodes.values().forEach(CertsCommand::hosts);
+        nodes.values().forEach(CertsCommand::parseHosts);
         clients.forEach(CertsCommand::requireFileName);
         if (days < 1 || days > MAX_DAYS) {
             throw new CommandException(
@@ -93,9 +93,9 @@ final class CertsCommand implements Callable<Integer> {
         }
         try {
             createDirectory(out.toAbsolutePath());
-            written.putArray("files");
+            jsonResult.putArray("files");
             issueCertificates(out);
-            output.printIfJson(written);
+            output.printIfJson(jsonResult);
         } catch (IOException failure) {
             throw new CommandException(
                     ExitCode.CANNOT_START, "%s cannot be written: %s".formatted(out, failure));
@@ -112,7 +112,7 @@ final class CertsCommand implements Callable<Integer> {
         }
     }
 
-    private static List<String> hosts(String text) {
+    private static List<String> parseHosts(String text) {
         List<String> hosts = List.of(text.split(",", -1));
         for (String host : hosts) {
             try {
@@ -129,17 +129,19 @@ final class CertsCommand implements Callable<Integer> {
         Instant now = Instant.now();
         Instant from = now.minus(BACKDATE);
         Instant until = now.plus(Duration.ofDays(days));
-        TrialAuthority authority = authority(out, from, now.plus(Duration.ofDays(MAX_DAYS)));
+        TrialAuthority authority =
+                loadOrCreateAuthority(out, from, now.plus(Duration.ofDays(MAX_DAYS)));
         for (Map.Entry<String, String> node : nodes.entrySet()) {
             String id = node.getKey();
-            write(out, id, authority.node(id, hosts(node.getValue()), from, until));
+            write(out, id, authority.node(id, parseHosts(node.getValue()), from, until));
         }
         for (String client : clients) {
             write(out, client, authority.client(client, from, until));
         }
     }
 
-    private TrialAuthority authority(Path out, Instant from, Instant until) throws IOException {
+    private TrialAuthority loadOrCreateAuthority(Path out, Instant from, Instant until)
+            throws IOException {
         Path certificate = out.resolve("ca.pem");
         Path key = out.resolve("ca.key");
         if (Files.exists(certificate)) {
@@ -152,9 +154,9 @@ final class CertsCommand implements Callable<Integer> {
                                 .formatted(unusable.getMessage()));
             }
         }
-        TrialAuthority created = TrialAuthority.create(from, until);
-        write(out, "ca", created.own());
-        return created;
+        TrialAuthority newAuthority = TrialAuthority.create(from, until);
+        write(out, "ca", newAuthority.own());
+        return newAuthority;
     }
 
     private void write(Path out, String name, Identity identity) throws IOException {
@@ -172,7 +174,8 @@ final class CertsCommand implements Callable<Integer> {
             file.replace();
         }
         output.prose().printf("%s, %s%n", certificate, key);
-        written.withArray("files")
+        jsonResult
+                .withArray("files")
                 .addObject()
                 .put("name", name)
                 .put("certificate", certificate.toString())

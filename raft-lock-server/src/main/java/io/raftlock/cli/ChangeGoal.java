@@ -82,26 +82,27 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers before) {
      * @param startVersion the membership version in which the change began. A lagging node has an
      *     older version, in which the goal may appear to be met
      */
-    boolean isReached(ReplicatedMembers now, long startVersion) {
-        return isMet(now) && now.version() >= startVersion;
+    boolean isReached(ReplicatedMembers members, long startVersion) {
+        return isMet(members) && members.version() >= startVersion;
     }
 
-    private boolean isMet(ReplicatedMembers now) {
-        return hasVoter(now) && removedMember().flatMap(now::stateOf).isEmpty();
+    private boolean isMet(ReplicatedMembers members) {
+        return hasVoter(members) && removedMember().flatMap(members::stateOf).isEmpty();
     }
 
-    boolean hasVoter(ReplicatedMembers now) {
+    /** Whether {@link #voter}, if there is one, is a voter and has no other membership entry. */
+    boolean hasVoter(ReplicatedMembers members) {
         return voter().isEmpty()
-                || now.entriesOf(voter().get().id())
+                || members.entriesOf(voter().get().id())
                         .equals(List.of(new Member(voter().get(), MemberState.VOTER)));
     }
 
     /** Returns the outcome in a sentence. */
-    String outcome(ReplicatedMembers now) {
+    String outcome(ReplicatedMembers members) {
         List<String> parts = new ArrayList<>();
         voter().ifPresent(member -> parts.add(member.id() + " votes"));
         removedMember().ifPresent(id -> parts.add(id + " is not a member"));
-        parts.add("the members are " + String.join(", ", now.ids()));
+        parts.add("the members are " + String.join(", ", members.ids()));
         return String.join("; ", parts);
     }
 

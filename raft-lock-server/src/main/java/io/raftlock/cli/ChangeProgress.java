@@ -11,47 +11,47 @@ import java.util.Optional;
  *
  * @param leaderAppliedIndex the leader's applied index when the change began
  */
-record ChangeProgress(ChangeGoal goal, StatusReport now, long leaderAppliedIndex) {
+record ChangeProgress(ChangeGoal goal, StatusReport report, long leaderAppliedIndex) {
 
     String text() {
-        Optional<ReplicatedMembers> replicated = now.membership().replicated();
-        if (replicated.isEmpty() || now.leader().isEmpty()) {
-            return now.split()
+        Optional<ReplicatedMembers> members = report.membership().replicated();
+        if (members.isEmpty() || report.leader().isEmpty()) {
+            return report.split()
                     .map(Split::text)
                     .orElse("there is no leader; the change will continue when one is elected");
         }
         return goal.voter()
-                .filter(member -> !goal.hasVoter(replicated.get()))
-                .map(member -> joining(member, replicated.get().stateOf(member.id())))
+                .filter(member -> !goal.hasVoter(members.get()))
+                .map(member -> describePendingVoter(member, members.get().stateOf(member.id())))
                 .or(() -> goal.removedMember().map(id -> id + " leaves"))
                 .orElse("the change is starting");
     }
 
-    private String joining(MemberAddresses member, Optional<MemberState> state) {
+    private String describePendingVoter(MemberAddresses member, Optional<MemberState> state) {
         if (state.isEmpty()) {
             return "the change is starting";
         }
         return switch (state.get()) {
             case VOTER, LEAVING, AWAITED -> goal.operatorAction().orElse("start " + member.id());
-            case JOINING -> catchUp(member);
+            case JOINING -> describeCatchUp(member);
         };
     }
 
-    private String catchUp(MemberAddresses member) {
+    private String describeCatchUp(MemberAddresses member) {
         Optional<Answer> node =
-                now.answers().stream()
+                report.answers().stream()
                         .filter(answer -> answer.name().equals(member.id()))
                         .findFirst();
         if (node.isPresent() && node.get() instanceof Answer.Down down) {
             return "%s does not answer (%s), so check that it is running"
                     .formatted(member.id(), down.why());
         }
-        long applied = node.map(up -> ((Answer.Up) up).status().appliedIndex()).orElse(0L);
+        long appliedIndex = node.map(up -> ((Answer.Up) up).status().appliedIndex()).orElse(0L);
         return String.format(
                 Locale.ROOT,
                 "%s is catching up: %,d of %,d entries",
                 member.id(),
-                applied,
-                Math.max(applied, leaderAppliedIndex));
+                appliedIndex,
+                Math.max(appliedIndex, leaderAppliedIndex));
     }
 }

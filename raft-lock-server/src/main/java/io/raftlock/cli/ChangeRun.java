@@ -21,37 +21,39 @@ record ChangeRun(StatusProbe probe, ChangeGoal goal, Output output) {
      */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** Returns the exit code. */
-    int run(StatusReport before, String secret, Duration wait) throws InterruptedException {
-        if (goal.wasReached(before)) {
+    /**
+     * Starts the change, waits up to {@code wait} for it to complete, and returns the exit code.
+     */
+    int run(StatusReport initialReport, String secret, Duration wait) throws InterruptedException {
+        if (goal.wasReached(initialReport)) {
             print("unchanged", "nothing to do: " + goal.whyNothingToDo());
             return ExitCode.OK;
         }
         long startNanos = System.nanoTime();
-        long startVersion = begin(before, secret);
+        long startVersion = begin(initialReport, secret);
         ProgressLines progress = new ProgressLines(output.err());
         if (wait.isZero()) {
-            String begun =
+            String message =
                     "the change has begun"
                             + goal.operatorAction()
                                     .map(operatorAction -> ": " + operatorAction)
                                     .orElse("");
-            progress.showNow(begun);
-            output.printIfJson(json("begun", begun));
+            progress.showNow(message);
+            output.printIfJson(json("begun", message));
             return ExitCode.OK;
         }
-        List<Endpoint> endpoints = before.endpoints();
-        long leaderAppliedIndex = before.leaderApplied();
+        List<Endpoint> endpoints = initialReport.endpoints();
+        long leaderAppliedIndex = initialReport.leaderAppliedIndex();
         while (true) {
-            StatusReport now = probe.ask(endpoints);
-            Optional<ReplicatedMembers> members = now.membership().replicated();
+            StatusReport report = probe.ask(endpoints);
+            Optional<ReplicatedMembers> members = report.membership().replicated();
             if (members.filter(each -> goal.isReached(each, startVersion)).isPresent()) {
-                now.health()
+                report.health()
                         .ifPresent(health -> health.addressMismatches().forEach(progress::showNow));
                 print("done", goal.outcome(members.get()));
                 return ExitCode.OK;
             }
-            String state = new ChangeProgress(goal, now, leaderAppliedIndex).text();
+            String state = new ChangeProgress(goal, report, leaderAppliedIndex).text();
             if (System.nanoTime() - startNanos >= wait.toNanos()) {
                 progress.showNow(
                         "not done yet, but the cluster continues with the change: " + state);
@@ -61,7 +63,7 @@ record ChangeRun(StatusProbe probe, ChangeGoal goal, Output output) {
             progress.show(state);
             if (members.isPresent()) {
                 // The change may remove all the nodes that were queried at first.
-                endpoints = now.endpoints();
+                endpoints = report.endpoints();
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
@@ -76,10 +78,11 @@ record ChangeRun(StatusProbe probe, ChangeGoal goal, Output output) {
     }
 
     /** Starts the change, and returns the membership version in which it began. */
-    private long begin(StatusReport before, String secret) throws InterruptedException {
+    private long begin(StatusReport initialReport, String secret) throws InterruptedException {
         LeaderCalls leader =
                 new LeaderCalls(
-                        probe.calls(), before.endpoints().stream().map(Endpoint::address).toList());
+                        probe.calls(),
+                        initialReport.endpoints().stream().map(Endpoint::address).toList());
         return leader.ask(
                         new Request.ChangeMembership(secret, goal.change()),
                         Response.ChangeAccepted.class)

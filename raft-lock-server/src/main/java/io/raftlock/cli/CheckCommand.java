@@ -77,12 +77,12 @@ final class CheckCommand implements Callable<Integer> {
         try (StatusProbe probe = new StatusProbe(nodes.calls())) {
             StatusReport before = probe.ask(endpoints);
             if (awaitsRestart) {
-                return awaitRestart(new RestartWatch(probe.calls(), find(before)));
+                return awaitRestart(new RestartWatch(probe.calls(), findNode(before)));
             }
             while (true) {
                 Thread.sleep(POLL_INTERVAL.toMillis());
                 StatusReport now = probe.ask(endpoints);
-                Optional<String> obstacle = new Redundancy(before, now).obstacle(find(now));
+                Optional<String> obstacle = new Redundancy(before, now).obstacle(findNode(now));
                 boolean hasTimedOut = System.nanoTime() - startNanos >= wait.toNanos();
                 if (obstacle.isEmpty() || hasTimedOut) {
                     now.health()
@@ -136,24 +136,24 @@ final class CheckCommand implements Callable<Integer> {
                 .put("problem", obstacle.orElse(null));
     }
 
-    private Answer find(StatusReport report) {
+    private Answer findNode(StatusReport report) {
         return report.answers().stream()
                 .filter(node -> node.name().equals(name) || isAt(name, node))
                 .findFirst()
                 // The id of a node that does not answer may be unknown.
-                .or(() -> report.answers().stream().filter(CheckCommand::isNameless).findFirst())
-                .orElseThrow(() -> unknown(report));
+                .or(() -> report.answers().stream().filter(CheckCommand::hasUnknownId).findFirst())
+                .orElseThrow(() -> unknownNodeError(report));
     }
 
     private static boolean isAt(String address, Answer node) {
         return node.endpoint().address().toString().equals(address);
     }
 
-    private static boolean isNameless(Answer node) {
+    private static boolean hasUnknownId(Answer node) {
         return node.name().isEmpty();
     }
 
-    private ParameterException unknown(StatusReport report) {
+    private ParameterException unknownNodeError(StatusReport report) {
         return new ParameterException(
                 Objects.requireNonNull(spec).commandLine(),
                 "there is no node %s: expected one of %s"

@@ -29,10 +29,15 @@ final class Cluster {
         return Objects.requireNonNull(targets);
     }
 
+    /**
+     * Returns the admin secret, or an empty string for an authenticated user. Throws a {@link
+     * CommandException} if the secret is needed but not configured.
+     */
     String adminSecret() {
         return targets().adminSecret(user);
     }
 
+    /** Like {@link #adminSecret}, but returns an empty string if no secret is configured. */
     String adminSecretIfAny() {
         return targets().adminSecretIfAny(user);
     }
@@ -63,7 +68,8 @@ final class Cluster {
         try {
             Duration unused = client.ping(PING_TIMEOUT);
         } catch (LockException unanswered) {
-            // Any other cause is reported by the request that follows, if it persists.
+            // The probe throws if TLS is required. The next request reports any other lasting
+            // failure.
             try (StatusProbe probe = new StatusProbe(targets().calls())) {
                 StatusReport unused = probe.ask(targets().resolve());
             }
@@ -75,6 +81,7 @@ final class Cluster {
         return targets().isTlsOptional();
     }
 
+    /** Like {@link #client}, but without TLS. */
     RaftLockClient.Builder plainClient() {
         RaftLockClient.Builder builder =
                 RaftLockClient.builder()

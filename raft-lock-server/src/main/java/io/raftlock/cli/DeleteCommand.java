@@ -68,7 +68,7 @@ final class DeleteCommand extends LeaderCommand {
         String searchPrefix = searchPrefix();
         requireMaxBytes("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
         String secret = cluster.adminSecretIfAny();
-        // Skip the listing if possible, so that the cluster can report a missing right.
+        // Skip the listing if possible, so that the cluster can report a lack of permission.
         long count =
                 name != null && isForced && kind.isAny()
                         ? delete(leader, secret, List.of(new LockName(name)))
@@ -76,13 +76,15 @@ final class DeleteCommand extends LeaderCommand {
         if (!isForced) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "found " + entries(count) + "; nothing was changed: add --force to delete");
+                    "found "
+                            + formatEntryCount(count)
+                            + "; nothing was changed: add --force to delete");
         }
         output.print(
                 JsonText.object()
                         .put("outcome", count == 0 ? "unchanged" : "done")
                         .put("deleted", count),
-                count == 0 ? "nothing to do" : "deleted " + entries(count));
+                count == 0 ? "nothing to do" : "deleted " + formatEntryCount(count));
         return ExitCode.OK;
     }
 
@@ -100,17 +102,17 @@ final class DeleteCommand extends LeaderCommand {
                                     cursor,
                                     ProtocolLimits.MAX_NAMES_PER_DELETE),
                             Response.Stored.class);
-            count += delete(leader, secret, selected(page, progress));
+            count += delete(leader, secret, selectNames(page, progress));
             // An exact name sorts before all longer names with that prefix, so one page is enough.
             cursor = name == null ? page.cursor() : "";
             if (isForced && !cursor.isEmpty()) {
-                progress.show("deleted " + entries(count) + " so far");
+                progress.show("deleted " + formatEntryCount(count) + " so far");
             }
         } while (!cursor.isEmpty());
         return count;
     }
 
-    /** Returns how many were deleted, or would be with {@code --force}. */
+    /** Returns how many entries were deleted, or would be with {@code --force}. */
     private int delete(LeaderCalls leader, String secret, List<LockName> names)
             throws InterruptedException {
         return isForced && !names.isEmpty()
@@ -132,10 +134,10 @@ final class DeleteCommand extends LeaderCommand {
     }
 
     /**
-     * Returns the names to delete. The cluster deletes all entries with a name, so a name that also
-     * has an entry of another kind is skipped.
+     * Returns the names to delete. The cluster deletes all entries that share a name, so a name
+     * that also has an entry of another kind is skipped.
      */
-    private List<LockName> selected(Response.Stored page, ProgressLines progress) {
+    private List<LockName> selectNames(Response.Stored page, ProgressLines progress) {
         Set<LockName> names = new LinkedHashSet<>();
         for (StoredSummary entry : kind.select(page.entries())) {
             if (name == null || entry.name().value().equals(name)) {
@@ -154,7 +156,7 @@ final class DeleteCommand extends LeaderCommand {
         return List.copyOf(names);
     }
 
-    private static String entries(long count) {
+    private static String formatEntryCount(long count) {
         return count + (count == 1 ? " entry" : " entries");
     }
 }

@@ -55,7 +55,7 @@ final class FoundingOptions {
             description =
                     "Start fencing tokens above this value. Needed only if the clock cannot"
                             + " guarantee higher tokens; the command reports that case.")
-    private @Nullable Long above;
+    private @Nullable Long tokenFloor;
 
     @Option(
             names = "--ignore-unresponsive",
@@ -79,12 +79,13 @@ final class FoundingOptions {
         this.environment = environment;
     }
 
+    /** Validates {@code --above}, and loads the node's configuration. */
     NodeConfig load() {
-        if (above != null && (above < 0 || above > FirstState.MAX_BASE)) {
+        if (tokenFloor != null && (tokenFloor < 0 || tokenFloor > FirstState.MAX_BASE)) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "--above: found %d, expected a token from 0 to %d"
-                            .formatted(above, FirstState.MAX_BASE));
+                            .formatted(tokenFloor, FirstState.MAX_BASE));
         }
         String configVariable = environment.getOrDefault("RAFT_LOCK_CONFIG", "");
         return ConfigLoader.of(
@@ -100,7 +101,7 @@ final class FoundingOptions {
     void requireNoneRunning(NodeConfig config, Output output) throws NodeStartException {
         Census census = GroupSetup.census(config);
         requireNoneRunning(config, census);
-        warnOfSilent(census, output);
+        warnOfUnreachableNodes(census, output);
     }
 
     /**
@@ -110,31 +111,31 @@ final class FoundingOptions {
      */
     void requireNoneRunning(NodeConfig config, Snapshot backup, Output output)
             throws NodeStartException {
-        List<String> configured =
+        List<String> configuredAddresses =
                 config.server().members().stream().map(member -> member.raft().toString()).toList();
-        List<MemberRecord> unlisted =
+        List<MemberRecord> unlistedMembers =
                 backup.membership().all().stream()
-                        .filter(member -> !configured.contains(member.raftAddress()))
+                        .filter(member -> !configuredAddresses.contains(member.raftAddress()))
                         .toList();
-        if (unlisted.isEmpty()) {
+        if (unlistedMembers.isEmpty()) {
             return;
         }
-        Census census = GroupSetup.census(config, unlisted);
-        List<String> running = new ArrayList<>(census.running());
+        Census census = GroupSetup.census(config, unlistedMembers);
+        List<String> runningNodes = new ArrayList<>(census.running());
         if (!ignoresUnresponsive) {
-            running.addAll(census.unresponsive());
+            runningNodes.addAll(census.unresponsive());
         }
-        if (!running.isEmpty()) {
+        if (!runningNodes.isEmpty()) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     ("the cluster that the backup was taken from may still be running on %s, and a second one would grant the same"
                                     + " locks: stop all its nodes first or, to test the backup beside it, add --ignore-backup-members")
-                            .formatted(String.join(" and ", running)));
+                            .formatted(String.join(" and ", runningNodes)));
         }
-        warnOfSilent(census, output);
+        warnOfUnreachableNodes(census, output);
     }
 
-    private static void warnOfSilent(Census census, Output output) {
+    private static void warnOfUnreachableNodes(Census census, Output output) {
         for (String node : census.silent()) {
             output.err()
                     .printf(
@@ -185,21 +186,22 @@ final class FoundingOptions {
                                     DurationText.format(minimum),
                                     DurationText.format(MAX_GRACE)));
         }
-        long keyMillis = copy.state().keyLimits().longestMillis();
-        if (grace == null && keyMillis > minimum.toMillis()) {
-            String longest = DurationText.format(Duration.ofSeconds((keyMillis + 999) / 1_000));
+        long longestKeyTtlMillis = copy.state().keyLimits().longestMillis();
+        if (grace == null && longestKeyTtlMillis > minimum.toMillis()) {
+            String longestKeyTtl =
+                    DurationText.format(Duration.ofSeconds((longestKeyTtlMillis + 999) / 1_000));
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     ("Redis keys of this cluster have had expiries of up to %s, longer than the"
                                     + " default grace period: give --grace %s to wait for all their"
                                     + " holders, or at least --grace %s if you have stopped them")
-                            .formatted(longest, longest, DurationText.format(minimum)));
+                            .formatted(longestKeyTtl, longestKeyTtl, DurationText.format(minimum)));
         }
         return (grace == null ? minimum : grace).toMillis();
     }
 
     /**
-     * Prints what the new cluster inherits from the copy, and which holders the restore grace
+     * Prints what the new cluster inherits from the lost one, and which holders the restore grace
      * period does not cover.
      */
     static void printContents(Copy copy, long graceMillis, Output output) {
@@ -215,7 +217,7 @@ final class FoundingOptions {
                 copy.saved(),
                 copy.highestToken(),
                 Instant.now(),
-                above == null ? OptionalLong.empty() : OptionalLong.of(above));
+                tokenFloor == null ? OptionalLong.empty() : OptionalLong.of(tokenFloor));
     }
 
     /**
@@ -243,18 +245,18 @@ final class FoundingOptions {
             long graceMillis,
             Output output)
             throws NodeStartException {
-        Optional<Path> kept = founder.found(copy.state(), epochBase, graceMillis);
+        Optional<Path> oldDataDir = founder.found(copy.state(), epochBase, graceMillis);
         PrintWriter out = output.prose();
         out.printf(
                 "Node %s can start now, as the first member of a new cluster %s:%n",
                 config.nodeId(), config.cluster());
         out.printf("- its data is in %s%n", config.dataDir());
-        kept.ifPresent(old -> out.printf("- the previous data is in %s%n", old));
+        oldDataDir.ifPresent(old -> out.printf("- the previous data is in %s%n", old));
         out.printf("- tokens start above %d%n", epochBase);
         out.printf(
                 "- clients can open sessions %s after the start, when the grace period is over%n",
                 DurationText.format(Duration.ofMillis(graceMillis)));
-        String others = others(config);
+        String others = otherMemberIds(config);
         if (!others.isEmpty()) {
             out.printf(
                     "Do not repeat this command on %s: start them with empty data directories, and they will be added.%n",
@@ -263,7 +265,7 @@ final class FoundingOptions {
         warnIfOwnedByRoot(config.dataDir(), out);
         output.printIfJson(
                 json(config, "founded")
-                        .put("oldDataDir", kept.map(Path::toString).orElse(null))
+                        .put("oldDataDir", oldDataDir.map(Path::toString).orElse(null))
                         .put("tokensAbove", Long.toString(epochBase))
                         .put("graceMillis", graceMillis));
     }
@@ -291,7 +293,7 @@ final class FoundingOptions {
                 .put("dataDir", config.dataDir().toString());
     }
 
-    private static String others(ServerConfig config) {
+    private static String otherMemberIds(ServerConfig config) {
         return config.members().stream()
                 .map(ServerConfig.Member::id)
                 .filter(id -> !id.equals(config.nodeId()))

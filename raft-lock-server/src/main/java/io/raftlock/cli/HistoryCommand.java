@@ -133,31 +133,34 @@ final class HistoryCommand extends LeaderCommand {
             throws InterruptedException {
         String secret = cluster.adminSecretIfAny();
         Set<HoldRecord> holds = new LinkedHashSet<>();
-        Response.History first = null;
+        Response.History firstPage = null;
         Response.History page = null;
-        int ended = 0;
+        int endedHoldCount = 0;
         do {
             HoldRecord.Id cursor = page == null ? HoldRecord.Id.OPEN : page.cursor();
             page =
-                    page(
+                    readPage(
                             leader,
-                            new Request.ReadHistory(secret, query, cursor, limit - ended, false));
-            first = first == null ? page : HistoryPages.withGapsOf(first, page);
+                            new Request.ReadHistory(
+                                    secret, query, cursor, limit - endedHoldCount, false));
+            firstPage = firstPage == null ? page : HistoryPages.withGapsOf(firstPage, page);
             for (HoldRecord hold : page.holds()) {
-                ended += holds.add(hold) && hold.outcome() != HoldRecord.Outcome.HELD ? 1 : 0;
+                endedHoldCount +=
+                        holds.add(hold) && hold.outcome() != HoldRecord.Outcome.HELD ? 1 : 0;
             }
-        } while (!page.isLast() && ended < limit);
+        } while (!page.isLast() && endedHoldCount < limit);
         return new Response.History(
-                first.nodeId(),
-                first.nowMillis(),
-                first.position(),
+                firstPage.nodeId(),
+                firstPage.nowMillis(),
+                firstPage.position(),
                 holds.stream().sorted(HoldRecord.NEWEST_FIRST).toList(),
-                first.gaps(),
+                firstPage.gaps(),
                 page.cursor(),
-                first.otherNodes());
+                firstPage.otherNodes());
     }
 
-    private static Response.History page(LeaderCalls leader, Request.ReadHistory request)
+    /** Reads one page from the leader, and fills gaps in the leader's history from other nodes. */
+    private static Response.History readPage(LeaderCalls leader, Request.ReadHistory request)
             throws InterruptedException {
         Response.History page = leader.ask(request, Response.History.class);
         for (Response other :

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Renders past holds as a table, oldest first, followed by notes on what is missing. */
 record HistoryText(HistoryQuery query, TimeText times) {
-    private static final String ESTIMATE = "~";
+    private static final String ESTIMATE_MARKER = "~";
 
     List<String> lines(Response.History history) {
         List<String> lines = new ArrayList<>();
@@ -27,7 +27,7 @@ record HistoryText(HistoryQuery query, TimeText times) {
                         .formatted(
                                 times.now().getZone(),
                                 history.holds().stream().anyMatch(HoldRecord::isEstimated)
-                                        ? " Those with " + ESTIMATE + " are estimates."
+                                        ? " Those with " + ESTIMATE_MARKER + " are estimates."
                                         : ""));
         if (!history.isLast()) {
             lines.add("There may be older holds: raise --limit, or give --until.");
@@ -43,10 +43,11 @@ record HistoryText(HistoryQuery query, TimeText times) {
         List<String> header =
                 List.of("LOCK", "TOKEN", "BEGAN", "ENDED", "HELD", "OUTCOME", "HOLDER");
         // Omit the LOCK column if the query names a single lock.
-        int first = query.isPrefix() ? 0 : 1;
-        TextTable table = new TextTable(header.subList(first, header.size()), List.of("HELD"));
+        int firstColumn = query.isPrefix() ? 0 : 1;
+        TextTable table =
+                new TextTable(header.subList(firstColumn, header.size()), List.of("HELD"));
         for (int at = history.holds().size() - 1; at >= 0; at--) {
-            table.add(row(history.holds().get(at), history).subList(first, header.size()));
+            table.add(row(history.holds().get(at), history).subList(firstColumn, header.size()));
         }
         return table.lines();
     }
@@ -76,7 +77,7 @@ record HistoryText(HistoryQuery query, TimeText times) {
     private String time(HoldRecord hold, long epochMillis) {
         return epochMillis == 0
                 ? LockText.NONE
-                : (hold.isEstimated() ? ESTIMATE : "") + times.format(epochMillis);
+                : (hold.isEstimated() ? ESTIMATE_MARKER : "") + times.format(epochMillis);
     }
 
     private static String holder(HoldRecord hold) {

@@ -80,17 +80,17 @@ final class HolderCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private int fail(RuntimeException why, int code) {
-        output.warn(OneLine.of(String.valueOf(why.getMessage())));
+    private int fail(RuntimeException failure, int code) {
+        output.warn(OneLine.of(String.valueOf(failure.getMessage())));
         return code;
     }
 
     private void show(RaftLockClient client, PrintWriter out) throws InterruptedException {
         try {
-            Optional<LockDetails> held =
+            Optional<LockDetails> heldLock =
                     client.details(name).filter(lock -> !lock.holders().isEmpty());
-            if (held.isPresent()) {
-                print(held.get(), out);
+            if (heldLock.isPresent()) {
+                print(heldLock.get(), out);
             } else {
                 showUnheld(out);
             }
@@ -101,23 +101,24 @@ final class HolderCommand implements Callable<Integer> {
             // Older nodes report only the oldest holder.
             client.describe(name)
                     .map(HolderCommand::detailsOf)
-                    .ifPresentOrElse(held -> print(held, out), () -> showFree(out));
+                    .ifPresentOrElse(heldLock -> print(heldLock, out), () -> showFree(out));
         }
     }
 
-    private static LockDetails detailsOf(LockInfo held) {
+    private static LockDetails detailsOf(LockInfo heldLock) {
         LockUser holder =
                 new LockUser(
-                        Optional.of(held.session()),
-                        held.clientName(),
-                        held.clientHost(),
-                        held.clientPid(),
-                        held.metadata(),
+                        Optional.of(heldLock.session()),
+                        heldLock.clientName(),
+                        heldLock.clientHost(),
+                        heldLock.clientPid(),
+                        heldLock.metadata(),
                         1,
-                        Optional.of(held.token()),
+                        Optional.of(heldLock.token()),
                         Optional.empty(),
                         Optional.empty());
-        return new LockDetails(held.name(), 1, List.of(holder), 1, List.of(), held.waiters());
+        return new LockDetails(
+                heldLock.name(), 1, List.of(holder), 1, List.of(), heldLock.waiters());
     }
 
     /**
@@ -146,22 +147,23 @@ final class HolderCommand implements Callable<Integer> {
     }
 
     private static void print(LockDetails lock, PrintWriter out) {
-        LockUser oldest = lock.holders().get(0);
+        LockUser oldestHolder = lock.holders().get(0);
         print(out, "lock", PrintableText.quoted(lock.name()));
-        print(out, "client", PrintableText.quoted(oldest.clientName()));
-        print(out, "host", PrintableText.quoted(oldest.clientHost()));
-        print(out, "pid", oldest.clientPid());
-        print(out, "metadata", PrintableText.quoted(oldest.metadata()));
+        print(out, "client", PrintableText.quoted(oldestHolder.clientName()));
+        print(out, "host", PrintableText.quoted(oldestHolder.clientHost()));
+        print(out, "pid", oldestHolder.clientPid());
+        print(out, "metadata", PrintableText.quoted(oldestHolder.metadata()));
         print(
                 out,
                 "session",
-                oldest.session()
+                oldestHolder
+                        .session()
                         .map(SessionId::toString)
                         .orElse("none: the lock is reserved, and nobody holds it"));
-        print(out, "token", oldest.token().map(FencingToken::value).orElse(0L));
+        print(out, "token", oldestHolder.token().map(FencingToken::value).orElse(0L));
         print(out, "waiters", lock.waiterCount());
-        oldest.heldFor().ifPresent(time -> print(out, "held for", seconds(time)));
-        oldest.left().ifPresent(time -> print(out, "ends in", seconds(time)));
+        oldestHolder.heldFor().ifPresent(time -> print(out, "held for", seconds(time)));
+        oldestHolder.left().ifPresent(time -> print(out, "ends in", seconds(time)));
         if (lock.holderCount() > 1 || !lock.waiters().isEmpty()) {
             out.println();
             table(lock).lines().forEach(out::println);
@@ -193,7 +195,7 @@ final class HolderCommand implements Callable<Integer> {
         return "%.1f s".formatted(time.toMillis() / 1_000.0);
     }
 
-    private static void print(PrintWriter out, String what, Object value) {
-        out.printf("%-10s%s%n", what, value);
+    private static void print(PrintWriter out, String label, Object value) {
+        out.printf("%-10s%s%n", label, value);
     }
 }

@@ -53,11 +53,11 @@ final class InspectCommand implements Callable<Integer> {
                         + (members.isEmpty() ? "not recorded" : String.join(", ", members)));
         text.add("highest token  " + backup.highestToken());
         text.add("grace period   " + LockText.time(graceMillis));
-        long keyMillis = backup.state().keyLimits().longestMillis();
-        if (keyMillis > graceMillis) {
+        long longestKeyTtlMillis = backup.state().keyLimits().longestMillis();
+        if (longestKeyTtlMillis > graceMillis) {
             text.add(
                     "Redis keys     expiries of up to %s, so a restore needs --grace"
-                            .formatted(LockText.time(keyMillis)));
+                            .formatted(LockText.time(longestKeyTtlMillis)));
         }
         text.add("");
         text.add("What a restore does:");

@@ -15,7 +15,7 @@ final class JsonText {
     private JsonText() {}
 
     /**
-     * Defers loading the writer until JSON is printed, because that takes a large share of a
+     * Defers loading the writer until JSON is printed, because loading it takes a large share of a
      * command's run time.
      */
     private static final class Lazy {

@@ -27,21 +27,27 @@ import java.util.concurrent.CompletionException;
 final class LeaderCalls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderCalls.class);
 
-    /** Longer than an election plus the search for a node that a membership change needs. */
+    /**
+     * Covers an election, plus the time that the leader takes to find the node named in a
+     * membership change.
+     */
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration OTHERS_TIMEOUT = Duration.ofSeconds(2);
     private static final NodeCalls.Timeouts FULL_ATTEMPT = NodeCalls.Timeouts.of(ANSWER_TIMEOUT);
 
-    /** A paused node accepts connections, so the first round moves on if it gets no greeting. */
+    /**
+     * The timeouts while other nodes remain untried. The greeting timeout is short, because a
+     * paused node accepts connections but never responds.
+     */
     private static final NodeCalls.Timeouts FIRST_ATTEMPT =
             new NodeCalls.Timeouts(Duration.ofSeconds(2), ANSWER_TIMEOUT);
 
     private final NodeCalls calls;
     private final List<HostPort> nodes;
     private final Duration searchTimeout;
-    private final Set<HostPort> unresponsive = new HashSet<>();
+    private final Set<HostPort> unresponsiveNodes = new HashSet<>();
 
     /** The node that served the last request. */
     private @Nullable HostPort leader;
@@ -72,15 +78,18 @@ final class LeaderCalls implements AutoCloseable {
      */
     Response ask(Request request) throws InterruptedException {
         LeaderSearch search = new LeaderSearch(nodes, leader);
-        Set<HostPort> tried = new HashSet<>();
+        Set<HostPort> triedNodes = new HashSet<>();
         long startNanos = System.nanoTime();
         while (System.nanoTime() - startNanos < searchTimeout.toNanos()) {
             HostPort node = search.next();
             long sentNanos = System.nanoTime();
             try {
-                boolean mayMoveOn =
-                        tried.add(node) && nodes.contains(node) && !tried.containsAll(nodes);
-                Response answer = send(node, request, mayMoveOn ? FIRST_ATTEMPT : FULL_ATTEMPT);
+                boolean usesShortTimeout =
+                        triedNodes.add(node)
+                                && nodes.contains(node)
+                                && !triedNodes.containsAll(nodes);
+                Response answer =
+                        send(node, request, usesShortTimeout ? FIRST_ATTEMPT : FULL_ATTEMPT);
                 if (answer instanceof Response.NotLeader notLeader) {
                     search.notLeader(node, notLeader.leaderAddress());
                 } else if (answer instanceof Response.Unknown unknown) {
@@ -93,9 +102,9 @@ final class LeaderCalls implements AutoCloseable {
                 }
             } catch (CompletionException failure) {
                 search.failed(node, NoAnswerException.why(failure), sentNanos);
-                Optional<HostPort> encrypted = search.requiringTls();
-                if (encrypted.isPresent()) {
-                    throw TlsRequired.at(encrypted.get());
+                Optional<HostPort> tlsNode = search.nodeRequiringTls();
+                if (tlsNode.isPresent()) {
+                    throw TlsRequired.at(tlsNode.get());
                 }
             }
             Thread.sleep(search.nextPause().toMillis());
@@ -127,7 +136,7 @@ final class LeaderCalls implements AutoCloseable {
         List<HostPort> others =
                 addresses.stream()
                         .map(HostPort::parse)
-                        .filter(not(unresponsive::contains))
+                        .filter(not(unresponsiveNodes::contains))
                         .toList();
         List<CompletableFuture<Response>> pending =
                 others.stream().map(node -> calls.send(node, request, OTHERS_TIMEOUT)).toList();
@@ -137,22 +146,25 @@ final class LeaderCalls implements AutoCloseable {
                 responses.add(pending.get(at).join());
             } catch (CompletionException failure) {
                 LOG.debug("{} does not answer", others.get(at), failure);
-                unresponsive.add(others.get(at));
+                unresponsiveNodes.add(others.get(at));
             }
         }
         return responses;
     }
 
-    /** Sends the request. Before the first one, warns if the cluster ignores the credentials. */
+    /**
+     * Sends the request. Before the first request, warns if the cluster ignores the credentials.
+     */
     private Response send(HostPort node, Request request, NodeCalls.Timeouts timeouts) {
         if (calls.hasCredentials() && !areCredentialsChecked) {
-            Response caller =
+            Response credentialsResponse =
                     calls.sendToLeader(node, IgnoredCredentials.QUESTION, timeouts).join();
-            if (caller instanceof Response.NotLeader || isRefused(caller, ErrorCode.DENIED)) {
-                return caller;
+            if (credentialsResponse instanceof Response.NotLeader
+                    || isRefused(credentialsResponse, ErrorCode.DENIED)) {
+                return credentialsResponse;
             }
-            areCredentialsChecked = caller instanceof Response.Users;
-            IgnoredCredentials.warning(calls.login(), caller).ifPresent(LOG::warn);
+            areCredentialsChecked = credentialsResponse instanceof Response.Users;
+            IgnoredCredentials.warning(calls.login(), credentialsResponse).ifPresent(LOG::warn);
         }
         return calls.sendToLeader(node, request, timeouts).join();
     }
@@ -166,6 +178,7 @@ final class LeaderCalls implements AutoCloseable {
         return expect(ask(request), expected);
     }
 
+    /** Casts the response to the expected type, or throws a {@link CommandException}. */
     static <T extends Response> T expect(Response answer, Class<T> expected) {
         if (expected.isInstance(answer)) {
             return expected.cast(answer);

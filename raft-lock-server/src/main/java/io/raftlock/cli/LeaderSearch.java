@@ -29,7 +29,7 @@ final class LeaderSearch {
     private static final int BACKOFF_FACTOR = 3;
 
     private final List<HostPort> nodes;
-    private final Deque<HostPort> next = new ArrayDeque<>();
+    private final Deque<HostPort> candidates = new ArrayDeque<>();
     private final Map<HostPort, String> failureReasons = new LinkedHashMap<>();
 
     /** The addresses that did not answer, with the time at which to try each again. */
@@ -50,15 +50,15 @@ final class LeaderSearch {
     LeaderSearch(List<HostPort> nodes, @Nullable HostPort first) {
         this.nodes = nodes;
         if (first != null) {
-            next.add(first);
+            candidates.add(first);
         }
     }
 
     HostPort next() {
-        if (next.isEmpty()) {
-            next.addAll(nodes);
+        if (candidates.isEmpty()) {
+            candidates.addAll(nodes);
         }
-        return next.remove();
+        return candidates.remove();
     }
 
     /**
@@ -73,9 +73,9 @@ final class LeaderSearch {
         }
         HostPort leader = HostPort.parse(leaderAddress);
         unlistedLeader = nodes.contains(leader) ? null : leader;
-        Long retry = retryNanos.get(leader);
-        if (retry == null || System.nanoTime() - retry >= 0) {
-            next.addFirst(leader);
+        Long leaderRetryNanos = retryNanos.get(leader);
+        if (leaderRetryNanos == null || System.nanoTime() - leaderRetryNanos >= 0) {
+            candidates.addFirst(leader);
         }
     }
 
@@ -93,12 +93,16 @@ final class LeaderSearch {
     /** Records that the node did not respond to a request sent at {@code sentNanos}. */
     void failed(HostPort node, String why, long sentNanos) {
         failureReasons.put(node, why);
-        long now = System.nanoTime();
-        retryNanos.put(node, now + Math.max(PAUSE.toNanos(), BACKOFF_FACTOR * (now - sentNanos)));
+        long nowNanos = System.nanoTime();
+        retryNanos.put(
+                node,
+                nowNanos + Math.max(PAUSE.toNanos(), BACKOFF_FACTOR * (nowNanos - sentNanos)));
     }
 
-    /** Returns a node that requires TLS, if all were asked and none has answered. */
-    Optional<HostPort> requiringTls() {
+    /**
+     * Returns a node that requires TLS, if all configured nodes were tried and none has answered.
+     */
+    Optional<HostPort> nodeRequiringTls() {
         return retryNanos.keySet().containsAll(nodes)
                 ? nodes.stream()
                         .filter(node -> TlsRequired.REASON.equals(failureReasons.get(node)))

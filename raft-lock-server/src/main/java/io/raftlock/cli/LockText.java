@@ -26,6 +26,7 @@ final class LockText {
                 + PrintableText.quoted(client.host());
     }
 
+    /** Whether the party is a reservation, which is a hold without a session. */
     static boolean isReservation(LockParty party) {
         return party.session().value() == 0;
     }
@@ -45,10 +46,12 @@ final class LockText {
         return party(lock.holders().get(0)) + (others == 0 ? "" : " and " + others + " more");
     }
 
+    /** Formats how long the party has held or waited for the lock; {@link #NONE} if unknown. */
     static String heldFor(LockParty holder, long clockMillis) {
         return holder.sinceMillis() == 0 ? NONE : time(clockMillis - holder.sinceMillis());
     }
 
+    /** Formats the time remaining until the hold's time limit; {@link #NONE} if it has no limit. */
     static String left(LockParty holder, long clockMillis) {
         return holder.untilMillis() == 0 ? NONE : time(holder.untilMillis() - clockMillis);
     }

@@ -20,37 +20,40 @@ import java.util.stream.Collectors;
 /**
  * The leader's view of one lock at cluster time {@code clockMillis}.
  *
- * @param stored the entries stored under the lock's name; empty unless they were requested and the
- *     lock is free
+ * @param stored the latches, resized semaphores and reservations with the lock's name; empty unless
+ *     they were requested and the lock is free
  */
 record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<StoredSummary> stored) {
     /** Like {@link #ask}, but distinguishes a latch or a resized semaphore from an unused name. */
-    static LockView askWithStored(LeaderCalls leader, String secret, String text)
+    static LockView askWithStored(LeaderCalls leader, String secret, String lockName)
             throws InterruptedException {
-        LockView view = ask(leader, secret, text);
+        LockView view = ask(leader, secret, lockName);
         if (!view.isFree()) {
             return view;
         }
         // The list is sorted by name, so exact matches come first.
-        Request first =
-                new Request.ListStored(secret, text, "", StoredSummary.Kind.values().length);
-        return leader.askOptional(first, Response.Stored.class).map(view::with).orElse(view);
+        Request firstPageRequest =
+                new Request.ListStored(secret, lockName, "", StoredSummary.Kind.values().length);
+        return leader.askOptional(firstPageRequest, Response.Stored.class)
+                .map(view::withStoredEntries)
+                .orElse(view);
     }
 
-    private LockView with(Response.Stored page) {
-        List<StoredSummary> matching =
+    private LockView withStoredEntries(Response.Stored page) {
+        List<StoredSummary> matchingEntries =
                 page.entries().stream().filter(entry -> entry.name().equals(lock.name())).toList();
-        ObjectNode extended = json.deepCopy();
-        matching.forEach(
+        ObjectNode extendedJson = json.deepCopy();
+        matchingEntries.forEach(
                 entry ->
-                        extended.withArrayProperty("stored")
+                        extendedJson
+                                .withArrayProperty("stored")
                                 .add(StoredJson.entry(entry, page.clockMillis())));
-        return new LockView(lock, clockMillis, extended, matching);
+        return new LockView(lock, clockMillis, extendedJson, matchingEntries);
     }
 
-    static LockView ask(LeaderCalls leader, String secret, String text)
+    static LockView ask(LeaderCalls leader, String secret, String lockName)
             throws InterruptedException {
-        LockName name = new LockName(text);
+        LockName name = new LockName(lockName);
         Response answer = leader.ask(new Request.InspectLock(secret, name));
         if (answer instanceof Response.LockFree) {
             return new LockView(
@@ -59,17 +62,17 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<Stored
                     LockJson.free(name),
                     List.of());
         }
-        Response.LockDetails found = LeaderCalls.expect(answer, Response.LockDetails.class);
+        Response.LockDetails details = LeaderCalls.expect(answer, Response.LockDetails.class);
         return new LockView(
                 new LockSummary(
                         name,
-                        found.lockKind(),
-                        found.holders(),
-                        found.holderCount(),
-                        found.waiters(),
-                        found.waiterCount()),
-                found.clockMillis(),
-                LockJson.lock(name, found),
+                        details.lockKind(),
+                        details.holders(),
+                        details.holderCount(),
+                        details.waiters(),
+                        details.waiterCount()),
+                details.clockMillis(),
+                LockJson.lock(name, details),
                 List.of());
     }
 
@@ -86,13 +89,13 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<Stored
     String sentence() {
         String state = state();
         if (!lock.holders().isEmpty()) {
-            LockParty oldest = lock.holders().get(0);
-            state += LockText.isReservation(oldest) ? "" : " by " + LockText.holders(lock);
-            state += ", token " + oldest.token();
+            LockParty oldestHolder = lock.holders().get(0);
+            state += LockText.isReservation(oldestHolder) ? "" : " by " + LockText.holders(lock);
+            state += ", token " + oldestHolder.token();
             state +=
-                    oldest.untilMillis() == 0
+                    oldestHolder.untilMillis() == 0
                             ? ""
-                            : ", " + LockText.left(oldest, clockMillis) + " left";
+                            : ", " + LockText.left(oldestHolder, clockMillis) + " left";
         }
         return lock.waiterCount() == 0 ? state : state + ", " + lock.waiterCount() + " waiting";
     }
@@ -141,13 +144,13 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<Stored
                                 lock.holderCount(),
                                 lock.waiterCount()));
         lines.addAll(table.lines());
-        int unlisted =
+        int unlistedCount =
                 lock.holderCount()
                         - lock.holders().size()
                         + lock.waiterCount()
                         - lock.waiters().size();
-        if (unlisted > 0) {
-            lines.add("and " + unlisted + " more");
+        if (unlistedCount > 0) {
+            lines.add("and " + unlistedCount + " more");
         }
         return lines;
     }

@@ -32,24 +32,24 @@ final class LogLevelWatch {
 
     private final @Nullable Path file;
     private final Logger log;
-    private final Logger node;
-    private final Logger engine;
+    private final Logger nodeLogger;
+    private final Logger engineLogger;
 
     // The levels from Logback's own configuration, which apply when log-level is not set.
     private final @Nullable Level nodeDefault;
     private final @Nullable Level engineDefault;
 
-    private Optional<LogLevel> current = Optional.empty();
+    private Optional<LogLevel> currentLevel = Optional.empty();
     private String lastProblem = "";
     private byte @Nullable [] lastContent;
 
     LogLevelWatch(@Nullable Path file, LoggerContext loggers) {
         this.file = file;
         log = loggers.getLogger(LogLevelWatch.class);
-        node = loggers.getLogger("io.raftlock");
-        engine = loggers.getLogger("com.alipay");
-        nodeDefault = node.getLevel();
-        engineDefault = engine.getLevel();
+        nodeLogger = loggers.getLogger("io.raftlock");
+        engineLogger = loggers.getLogger("com.alipay");
+        nodeDefault = nodeLogger.getLevel();
+        engineDefault = engineLogger.getLevel();
     }
 
     /** Applies the initial level, and watches the file for changes until the process exits. */
@@ -61,13 +61,13 @@ final class LogLevelWatch {
         watch.apply(initial);
         // A pipe can be read only once.
         if (file != null && Files.isRegularFile(file)) {
-            Executors.newSingleThreadScheduledExecutor(LogLevelWatch::daemon)
+            Executors.newSingleThreadScheduledExecutor(LogLevelWatch::newDaemonThread)
                     .scheduleWithFixedDelay(
                             watch::refresh, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
         }
     }
 
-    private static Thread daemon(Runnable work) {
+    private static Thread newDaemonThread(Runnable work) {
         Thread thread = new Thread(work, "log-level");
         thread.setDaemon(true);
         return thread;
@@ -98,7 +98,7 @@ final class LogLevelWatch {
      * would keep the JIT compiler busy for many minutes.
      */
     private boolean isUnchanged() {
-        byte[] before = lastContent;
+        byte[] previousContent = lastContent;
         try (InputStream in =
                 file == null ? InputStream.nullInputStream() : Files.newInputStream(file)) {
             lastContent = in.readNBytes(MAX_COMPARED_BYTES);
@@ -106,17 +106,17 @@ final class LogLevelWatch {
             // The configuration loader reports the error.
             lastContent = null;
         }
-        return lastContent != null && Arrays.equals(before, lastContent);
+        return lastContent != null && Arrays.equals(previousContent, lastContent);
     }
 
-    private void apply(Optional<LogLevel> wanted) {
-        if (wanted.equals(current)) {
+    private void apply(Optional<LogLevel> newLevel) {
+        if (newLevel.equals(currentLevel)) {
             return;
         }
-        current = wanted;
-        node.setLevel(wanted.map(level -> Level.valueOf(level.name())).orElse(nodeDefault));
-        engine.setLevel(wanted.map(LogLevelWatch::engineLevel).orElse(engineDefault));
-        log.info("the log level is {}", wanted.map(LogLevel::toString).orElse("the default"));
+        currentLevel = newLevel;
+        nodeLogger.setLevel(newLevel.map(level -> Level.valueOf(level.name())).orElse(nodeDefault));
+        engineLogger.setLevel(newLevel.map(LogLevelWatch::engineLevel).orElse(engineDefault));
+        log.info("the log level is {}", newLevel.map(LogLevel::toString).orElse("the default"));
     }
 
     /**

@@ -20,7 +20,7 @@ record LoggedMembers(
     static LoggedMembers of(List<Answer> answers, Optional<Leader> leader) {
         return new LoggedMembers(
                 answers,
-                leader.flatMap(known -> answerOf(known.id(), answers))
+                leader.flatMap(knownLeader -> answerOf(knownLeader.id(), answers))
                         .map(LoggedMembers::membersInLogOf)
                         .orElse(List.of()),
                 ReplicatedMembers.newest(answers));
@@ -38,7 +38,7 @@ record LoggedMembers(
 
     /**
      * Whether the node is a member according to the first available source: the replicated
-     * membership, the leader's log, or its own log. Empty if none is available.
+     * membership, the leader's log, or the node's own log. Empty if none is available.
      */
     Optional<Boolean> includes(Answer node) {
         if (replicated.isPresent()) {
@@ -69,8 +69,8 @@ record LoggedMembers(
                 || answers.stream().anyMatch(node -> node.endpoint().raftAddress().isEmpty())) {
             return List.of();
         }
-        List<String> asked = answers.stream().map(Answer::raftAddress).toList();
-        return inLeaderLog.stream().filter(member -> !asked.contains(member)).toList();
+        List<String> queriedAddresses = answers.stream().map(Answer::raftAddress).toList();
+        return inLeaderLog.stream().filter(member -> !queriedAddresses.contains(member)).toList();
     }
 
     /** Returns a line for each difference between the nodes that were asked and the members. */
@@ -89,7 +89,8 @@ record LoggedMembers(
 
     private String difference(Answer node) {
         if (node instanceof Answer.Up up && up.isNotStarted()) {
-            boolean isKnown = replicated.filter(all -> all.ids().contains(node.name())).isPresent();
+            boolean isKnown =
+                    replicated.filter(members -> members.ids().contains(node.name())).isPresent();
             return "%s is waiting to be added: raft-lock members %s %s --raft %s --client %s"
                     .formatted(
                             node.label(),

@@ -93,7 +93,7 @@ public final class Main {
         }
         PeerResolver.forgetSoon();
         // The JDK refuses callers whose server name (SNI) has an underscore, and a node has no use
-        // for that name. The switch is for the whole JVM, so only the process's owner may set it.
+        // for that name. The property affects the whole JVM, so an embedded node must not set it.
         System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
         CommandLine program =
                 commandLine(System.getenv(), args)
@@ -123,7 +123,7 @@ public final class Main {
         program.registerConverter(String.class, Arguments::name)
                 .registerConverter(Path.class, Arguments::path)
                 .setExecutionStrategy(Main::execute)
-                .setExecutionExceptionHandler(Main::report)
+                .setExecutionExceptionHandler(Main::reportFailure)
                 .setParameterExceptionHandler(Main::reportUsage)
                 // In "run x -- curl -d @file", the file is for curl to read.
                 .setExpandAtFiles(!isCommand("run", args));
@@ -131,9 +131,9 @@ public final class Main {
         return program;
     }
 
-    private static int execute(ParseResult parsed) {
-        parsed.asCommandLineList().forEach(Main::warnOfWildcards);
-        return new CommandLine.RunLast().execute(parsed);
+    private static int execute(ParseResult parseResult) {
+        parseResult.asCommandLineList().forEach(Main::warnOfWildcards);
+        return new CommandLine.RunLast().execute(parseResult);
     }
 
     /** Warns about an asterisk in a prefix. It is not an error, because names may contain one. */
@@ -197,7 +197,8 @@ public final class Main {
         return ExitCode.CANNOT_START;
     }
 
-    private static int report(Exception failure, CommandLine command, ParseResult parsed) {
+    private static int reportFailure(
+            Exception failure, CommandLine command, ParseResult parseResult) {
         if (failure instanceof ConfigException) {
             command.getErr().println("raft-lock: " + failure.getMessage());
             return ExitCode.CANNOT_START;

@@ -55,13 +55,13 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
                     "no node answers, so start them or correct the addresses"
                             + describeUnreachable(report));
         }
-        List<String> old = outdatedNodes(report);
-        if (!old.isEmpty()) {
+        List<String> outdatedNames = outdatedNodes(report);
+        if (!outdatedNames.isEmpty()) {
             return new CommandException(
                     ExitCode.CANNOT_START,
                     "the members of this cluster are fixed until all its nodes are upgraded: an"
                             + " older version is running on "
-                            + String.join(", ", old));
+                            + String.join(", ", outdatedNames));
         }
         if (report.leader().isEmpty()) {
             return new CommandException(

@@ -24,7 +24,7 @@ import java.util.Objects;
         mixinStandardHelpOptions = true,
         footer = {"  raft-lock members list", "  raft-lock members replace n2"})
 final class MembersCommand {
-    private static final String ID = "Id of the member.";
+    private static final String ID_DESCRIPTION = "Id of the member.";
 
     /** Options for the addresses of a new member. */
     static final class Addresses {
@@ -45,7 +45,7 @@ final class MembersCommand {
         private @Nullable HostPort client;
 
         private MemberAddresses of(String id) {
-            return checked(id, Objects.requireNonNull(raft), Objects.requireNonNull(client));
+            return validateMember(id, Objects.requireNonNull(raft), Objects.requireNonNull(client));
         }
     }
 
@@ -107,7 +107,7 @@ final class MembersCommand {
             footer = "  raft-lock members remove n1")
     int remove(
             @Mixin ChangeOptions options,
-            @Parameters(paramLabel = "ID", description = ID) String id)
+            @Parameters(paramLabel = "ID", description = ID_DESCRIPTION) String id)
             throws InterruptedException {
         return options.run(members -> new MembershipChange.Remove(id));
     }
@@ -124,7 +124,7 @@ final class MembersCommand {
             })
     int replace(
             @Mixin ChangeOptions options,
-            @Parameters(paramLabel = "ID", description = ID) String id,
+            @Parameters(paramLabel = "ID", description = ID_DESCRIPTION) String id,
             @ArgGroup(exclusive = false) @Nullable Successor successor)
             throws InterruptedException {
         return options.run(
@@ -140,7 +140,7 @@ final class MembersCommand {
             footer = "  raft-lock members update n2 --client host5:7401")
     int update(
             @Mixin ChangeOptions options,
-            @Parameters(paramLabel = "ID", description = ID) String id,
+            @Parameters(paramLabel = "ID", description = ID_DESCRIPTION) String id,
             @ArgGroup(exclusive = false, multiplicity = "1") NewAddresses addresses)
             throws InterruptedException {
         return options.run(
@@ -153,7 +153,7 @@ final class MembersCommand {
      * @throws ConfigException if the id is invalid, or an address is not one that others can
      *     connect to
      */
-    private static MemberAddresses checked(String id, HostPort raft, HostPort client) {
+    private static MemberAddresses validateMember(String id, HostPort raft, HostPort client) {
         return ServerConfig.Member.parse(id, raft.toString(), client.toString()).addresses();
     }
 
@@ -173,11 +173,11 @@ final class MembersCommand {
                 description = "New address at which clients reach it.")
         private @Nullable HostPort client;
 
-        private MemberAddresses applyTo(MemberAddresses old) {
-            return checked(
-                    old.id(),
-                    raft == null ? HostPort.parse(old.raft()) : raft,
-                    client == null ? HostPort.parse(old.client()) : client);
+        private MemberAddresses applyTo(MemberAddresses oldAddresses) {
+            return validateMember(
+                    oldAddresses.id(),
+                    raft == null ? HostPort.parse(oldAddresses.raft()) : raft,
+                    client == null ? HostPort.parse(oldAddresses.client()) : client);
         }
     }
 }

@@ -2,7 +2,10 @@ package io.raftlock.cli;
 
 import java.util.concurrent.CompletionException;
 
-/** A node did not answer a request. The message says why, without a name or an address. */
+/**
+ * Thrown when a node does not respond to a request. The message gives the reason, without the
+ * node's name or address.
+ */
 final class NoAnswerException extends RuntimeException {
     NoAnswerException(String why, Throwable cause) {
         super(why, cause);

@@ -31,8 +31,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Sends requests to nodes. Each request normally gets its own connection, because an older node
- * closes the connection on an unknown request. Only inspections, which come in long series, and
- * requests to the leader reuse connections. Thread-safe.
+ * closes the connection on an unknown request. Only {@link Request.Inspection} requests, which come
+ * in long series, and requests to the leader reuse connections. Thread-safe.
  */
 final class NodeCalls implements AutoCloseable {
     static final String TOO_OLD = "runs an older version";
@@ -44,13 +44,14 @@ final class NodeCalls implements AutoCloseable {
     private final @Nullable TlsClient tls;
     private final boolean isTlsOptional;
     private final boolean hasCertificate;
-    private final Map<HostPort, Connection> idle = new ConcurrentHashMap<>();
+    private final Map<HostPort, Connection> idleConnections = new ConcurrentHashMap<>();
 
     /**
      * The time limits of a call.
      *
-     * @param greeting for a new connection to be welcomed; the request is not sent before that
-     * @param total for the whole call
+     * @param greeting the limit for connecting and receiving the node's {@link Response.Welcome};
+     *     the request is sent only afterwards
+     * @param total the limit for the whole call
      */
     record Timeouts(Duration greeting, Duration total) {
         static Timeouts of(Duration total) {
@@ -100,7 +101,7 @@ final class NodeCalls implements AutoCloseable {
 
     /**
      * Like {@link #send}, but keeps the connection if the node serves the request: through a load
-     * balancer, a new one may lead to another node.
+     * balancer, a new connection may lead to another node.
      */
     CompletableFuture<Response> sendToLeader(HostPort node, Request request, Timeouts timeouts) {
         return send(node, request, timeouts, true);
@@ -109,7 +110,7 @@ final class NodeCalls implements AutoCloseable {
     /** Returns a connection on which the node has reported its status. The caller closes it. */
     Optional<Connection> connect(HostPort node, Duration timeout) {
         return send(node, new Request.Status(), Timeouts.of(timeout), true)
-                .handle((answer, failure) -> Optional.ofNullable(idle.remove(node)))
+                .handle((answer, failure) -> Optional.ofNullable(idleConnections.remove(node)))
                 .join();
     }
 
@@ -123,7 +124,8 @@ final class NodeCalls implements AutoCloseable {
                                         : CompletableFuture.failedFuture(failure))
                 .exceptionally(
                         failure -> {
-                            throw new NoAnswerException(why(failure, timeouts.total()), failure);
+                            throw new NoAnswerException(
+                                    failureReason(failure, timeouts.total()), failure);
                         });
     }
 
@@ -133,24 +135,28 @@ final class NodeCalls implements AutoCloseable {
             Timeouts timeouts,
             boolean reusesConnection,
             @Nullable TlsClient tlsClient) {
-        Connection pooled = reusesConnection ? idle.remove(node) : null;
-        Connection connection = pooled != null && pooled.isOpen() ? pooled : newConnection();
-        CompletableFuture<Response> answered =
-                connection == pooled
+        Connection idleConnection = reusesConnection ? idleConnections.remove(node) : null;
+        Connection connection =
+                idleConnection != null && idleConnection.isOpen()
+                        ? idleConnection
+                        : newConnection();
+        CompletableFuture<Response> response =
+                connection == idleConnection
                         ? ask(connection, request)
                         : open(connection, node, tlsClient, timeouts)
                                 .thenCompose(
                                         greeting -> askIfWelcomed(connection, greeting, request));
-        return answered.orTimeout(timeouts.total().toMillis(), TimeUnit.MILLISECONDS)
+        return response.orTimeout(timeouts.total().toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete(
                         (answer, failure) -> {
-                            boolean isUsable =
+                            boolean isReusable =
                                     reusesConnection
                                             && failure == null
                                             && !(answer instanceof Response.Refused)
                                             && !(answer instanceof Response.NotLeader)
                                             && !(answer instanceof Response.Unknown);
-                            if (!isUsable || idle.putIfAbsent(node, connection) != null) {
+                            if (!isReusable
+                                    || idleConnections.putIfAbsent(node, connection) != null) {
                                 connection.close();
                             }
                         });
@@ -164,7 +170,7 @@ final class NodeCalls implements AutoCloseable {
         return connection
                 .open(
                         bootstrap(node),
-                        channel -> secure(channel, tlsClient, node, timeouts.total()))
+                        channel -> addTlsHandler(channel, tlsClient, node, timeouts.total()))
                 .copy()
                 .orTimeout(timeouts.greeting().toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(
@@ -187,7 +193,7 @@ final class NodeCalls implements AutoCloseable {
                 .remoteAddress(node.unresolved());
     }
 
-    private static void secure(
+    private static void addTlsHandler(
             Channel channel,
             @Nullable TlsClient tlsClient,
             HostPort node,
@@ -232,7 +238,7 @@ final class NodeCalls implements AutoCloseable {
         return "no answer within " + timeout.toMillis() + " ms";
     }
 
-    private static String why(Throwable failure, Duration timeout) {
+    private static String failureReason(Throwable failure, Duration timeout) {
         Throwable cause = NoAnswerException.cause(failure);
         if (cause instanceof TimeoutException) {
             return timedOut(timeout);

@@ -51,9 +51,9 @@ sealed interface NodeSource {
      * @throws CommandException if there is none, or it is invalid
      */
     static NodeSource find(Map<String, String> environment) {
-        String listed = environment.getOrDefault(ENDPOINTS_VARIABLE, "");
-        if (!listed.isBlank()) {
-            return parse(ENDPOINTS_VARIABLE, listed);
+        String endpointList = environment.getOrDefault(ENDPOINTS_VARIABLE, "");
+        if (!endpointList.isBlank()) {
+            return parse(ENDPOINTS_VARIABLE, endpointList);
         }
         String config = environment.getOrDefault("RAFT_LOCK_CONFIG", "");
         if (!config.isBlank()) {
@@ -72,13 +72,14 @@ sealed interface NodeSource {
                         endpointsFile.toString(),
                         Files.readString(endpointsFile).replaceAll("#.*", ""));
             } catch (IOException failure) {
-                throw missing(endpointsFile + " cannot be read (" + failure + ")", endpointsFile);
+                throw noNodesError(
+                        endpointsFile + " cannot be read (" + failure + ")", endpointsFile);
             }
         }
         if (Files.isReadable(configFile)) {
             return new Configuration(configFile);
         }
-        throw missing(
+        throw noNodesError(
                 Files.notExists(configFile)
                         ? "no nodes were specified"
                         : "this user may not read "
@@ -87,7 +88,7 @@ sealed interface NodeSource {
                 endpointsFile);
     }
 
-    private static CommandException missing(String problem, Path endpointsFile) {
+    private static CommandException noNodesError(String problem, Path endpointsFile) {
         return new CommandException(
                 ExitCode.CANNOT_START,
                 "%s: pass --endpoints HOST:PORT or --config FILE, set %s, or list the addresses in %s"

@@ -20,7 +20,7 @@ import java.util.Set;
 
 /**
  * A file that a command writes. It appears atomically and durably, even if several commands write
- * it at once: each has a draft of its own.
+ * it at once: each first writes its own temporary file, the <em>draft</em>.
  */
 final class OutputFile implements AutoCloseable {
     private final Path target;
@@ -33,15 +33,15 @@ final class OutputFile implements AutoCloseable {
 
     /** Writes a draft that only its owner can read, as keys and backups are secret. */
     static OutputFile draft(Path file, String suffix, InputStream content) throws IOException {
-        OutputFile created = new OutputFile(file, suffix);
+        OutputFile outputFile = new OutputFile(file, suffix);
         try (FileChannel out =
                 FileChannel.open(
-                        created.draft, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+                        outputFile.draft, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
             content.transferTo(Channels.newOutputStream(out));
             out.force(true);
-            return created;
+            return outputFile;
         } catch (IOException failure) {
-            created.close();
+            outputFile.close();
             throw failure;
         }
     }
@@ -52,7 +52,8 @@ final class OutputFile implements AutoCloseable {
     }
 
     /**
-     * As root, gives the draft to the owner of the file that it replaces, or else of its directory.
+     * When running as root, gives the draft the same owner as the target file, or as the directory
+     * if the target does not exist.
      */
     void inheritOwner() throws IOException {
         Path directory = target.resolveSibling(".");
@@ -70,15 +71,17 @@ final class OutputFile implements AutoCloseable {
     }
 
     /** Preserves group read access, which services often rely on to read a key. */
-    private void keepGroupAccess(PosixFileAttributes old) throws IOException {
-        Set<PosixFilePermission> forGroup = PosixFilePermissions.fromString("rw-r-----");
-        if (old.permissions().contains(PosixFilePermission.GROUP_READ)
-                && forGroup.containsAll(old.permissions())
-                && old.group().equals(attributes().readAttributes().group())) {
-            attributes().setPermissions(forGroup);
+    private void keepGroupAccess(PosixFileAttributes oldAttributes) throws IOException {
+        Set<PosixFilePermission> groupReadPermissions =
+                PosixFilePermissions.fromString("rw-r-----");
+        if (oldAttributes.permissions().contains(PosixFilePermission.GROUP_READ)
+                && groupReadPermissions.containsAll(oldAttributes.permissions())
+                && oldAttributes.group().equals(attributes().readAttributes().group())) {
+            attributes().setPermissions(groupReadPermissions);
         }
     }
 
+    /** Moves the draft to the target, replacing any existing file. */
     void replace() throws IOException {
         DurableFile.move(draft, target);
     }
@@ -88,7 +91,7 @@ final class OutputFile implements AutoCloseable {
         try {
             Files.createLink(target, draft);
         } catch (IOException | UnsupportedOperationException existsOrNoLinks) {
-            // Unlike a link, this checks for the target and renames in two steps.
+            // This fallback is not atomic: it checks for the target and then renames.
             Files.move(draft, target);
         }
         DurableFile.forceName(target);

@@ -7,10 +7,10 @@ import java.time.Duration;
 final class ProgressLines {
     private final PrintWriter out;
     private final long intervalNanos;
-    private String shown = "";
-    private long shownNanos;
+    private String lastLine = "";
+    private long lastShownNanos;
 
-    /** Shows at most one line a second. */
+    /** Creates an instance that prints at most one line a second. */
     ProgressLines(PrintWriter out) {
         this(out, Duration.ofSeconds(1));
     }
@@ -21,10 +21,11 @@ final class ProgressLines {
     }
 
     void show(String line) {
-        long now = System.nanoTime();
-        if (!line.equals(shown) && (shown.isEmpty() || now - shownNanos >= intervalNanos)) {
+        long nowNanos = System.nanoTime();
+        if (!line.equals(lastLine)
+                && (lastLine.isEmpty() || nowNanos - lastShownNanos >= intervalNanos)) {
             showNow(line);
-            shownNanos = now;
+            lastShownNanos = nowNanos;
         }
     }
 
@@ -32,6 +33,6 @@ final class ProgressLines {
     void showNow(String line) {
         out.println("raft-lock: " + line);
         out.flush();
-        shown = line;
+        lastLine = line;
     }
 }

@@ -16,10 +16,10 @@ import java.util.List;
 
 /** Puts the {@link LogQueue} in front of a Logback appender. */
 final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
-    private final Appender<ILoggingEvent> output;
+    private final Appender<ILoggingEvent> delegate;
 
-    private QueuedAppender(Appender<ILoggingEvent> output) {
-        this.output = output;
+    private QueuedAppender(Appender<ILoggingEvent> delegate) {
+        this.delegate = delegate;
     }
 
     /** Wraps every appender, so that an operator's own configuration is covered too. */
@@ -30,14 +30,14 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     private static void wrapAppenders(Logger logger) {
-        List<Appender<ILoggingEvent>> outputs = new ArrayList<>();
-        logger.iteratorForAppenders().forEachRemaining(outputs::add);
-        for (Appender<ILoggingEvent> output : outputs) {
-            QueuedAppender queued = new QueuedAppender(output);
-            queued.setContext(logger.getLoggerContext());
-            queued.start();
-            logger.detachAppender(output);
-            logger.addAppender(queued);
+        List<Appender<ILoggingEvent>> appenders = new ArrayList<>();
+        logger.iteratorForAppenders().forEachRemaining(appenders::add);
+        for (Appender<ILoggingEvent> delegate : appenders) {
+            QueuedAppender wrapper = new QueuedAppender(delegate);
+            wrapper.setContext(logger.getLoggerContext());
+            wrapper.start();
+            logger.detachAppender(delegate);
+            logger.addAppender(wrapper);
         }
     }
 
@@ -47,13 +47,13 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
         LogQueue.SHARED.submit(
                 event.getLoggerName(),
                 event.getLevel().isGreaterOrEqual(Level.WARN),
-                () -> output.doAppend(event));
+                () -> delegate.doAppend(event));
     }
 
     @Override
     public void stop() {
         super.stop();
         LogQueue.SHARED.flush();
-        output.stop();
+        delegate.stop();
     }
 }

@@ -43,10 +43,10 @@ record QuotaList(List<QuotaUsage> quotas) {
 
     ObjectNode json() {
         ObjectNode root = JsonText.object();
-        ArrayNode all = root.putArray("quotas");
+        ArrayNode array = root.putArray("quotas");
         for (QuotaUsage usage : quotas) {
             Quota quota = usage.quota();
-            all.addObject()
+            array.addObject()
                     .put("scope", word(quota.scope()))
                     .put("name", quota.name())
                     .put("resource", word(quota.resource()))
@@ -56,6 +56,7 @@ record QuotaList(List<QuotaUsage> quotas) {
         return root;
     }
 
+    /** Describes the clients or locks to which the quota applies. */
     static String subject(Quota quota) {
         if (quota.name().isEmpty()) {
             return isPerClient(quota) ? "each client" : "all locks";

@@ -37,8 +37,8 @@ final class QuotasCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "RESOURCE",
-                converter = Resources.class,
-                completionCandidates = Resources.class,
+                converter = ResourceConverter.class,
+                completionCandidates = ResourceConverter.class,
                 description =
                         "One of ${COMPLETION-CANDIDATES}. Connections, sessions and requests apply only to clients.")
         private Quota.@Nullable Resource resource;
@@ -87,8 +87,8 @@ final class QuotasCommand {
     }
 
     /** Parses resource names. */
-    static final class Resources extends WordConverter<Quota.Resource> {
-        Resources() {
+    static final class ResourceConverter extends WordConverter<Quota.Resource> {
+        ResourceConverter() {
             super(Quota.Resource.values(), QuotaList::word);
         }
     }
@@ -101,8 +101,8 @@ final class QuotasCommand {
     int list(@Mixin Cluster cluster, @Mixin Output output) throws InterruptedException {
         String secret = cluster.adminSecret();
         try (LeaderCalls leader = cluster.leader()) {
-            QuotaList all = read(leader, secret);
-            output.print(all.json(), all.table());
+            QuotaList quotas = read(leader, secret);
+            output.print(quotas.json(), quotas.table());
         }
         return ExitCode.OK;
     }
@@ -138,8 +138,8 @@ final class QuotasCommand {
             if (selector.client != null) {
                 warnIfUnknown(selector.client, UserList.read(leader, secret).users(), output);
             }
-            QuotaList now = read(leader, secret).matching(quota);
-            output.print(now.json(), now.table());
+            QuotaList updatedQuotas = read(leader, secret).matching(quota);
+            output.print(updatedQuotas.json(), updatedQuotas.table());
         }
         return ExitCode.OK;
     }
@@ -151,18 +151,18 @@ final class QuotasCommand {
             footer = "  raft-lock quotas remove locks --client billing")
     int remove(@Mixin Cluster cluster, @Mixin Output output, @Mixin QuotaSelector selector)
             throws InterruptedException {
-        Quota none = selector.of(Quota.UNLIMITED);
+        Quota unlimitedQuota = selector.of(Quota.UNLIMITED);
         String secret = cluster.adminSecret();
         try (LeaderCalls leader = cluster.leader()) {
-            boolean wasSet = !read(leader, secret).matching(none).quotas().isEmpty();
-            leader.ask(new Request.SetQuota(secret, none), Response.Done.class);
+            boolean wasSet = !read(leader, secret).matching(unlimitedQuota).quotas().isEmpty();
+            leader.ask(new Request.SetQuota(secret, unlimitedQuota), Response.Done.class);
             output.print(
                     JsonText.object().put("removed", wasSet),
                     "%s quota of %s for %s"
                             .formatted(
                                     wasSet ? "removed the" : "there is no",
-                                    QuotaList.word(none.resource()),
-                                    QuotaList.subject(none)));
+                                    QuotaList.word(unlimitedQuota.resource()),
+                                    QuotaList.subject(unlimitedQuota)));
         }
         return ExitCode.OK;
     }
@@ -181,14 +181,14 @@ final class QuotasCommand {
     }
 
     private static QuotaList read(LeaderCalls leader, String secret) throws InterruptedException {
-        List<QuotaUsage> all = new ArrayList<>();
+        List<QuotaUsage> quotas = new ArrayList<>();
         List<QuotaUsage> page;
         do {
             page =
-                    leader.ask(new Request.ListQuotas(secret, all.size()), Response.Quotas.class)
+                    leader.ask(new Request.ListQuotas(secret, quotas.size()), Response.Quotas.class)
                             .quotas();
-            all.addAll(page);
+            quotas.addAll(page);
         } while (!page.isEmpty());
-        return new QuotaList(all);
+        return new QuotaList(quotas);
     }
 }

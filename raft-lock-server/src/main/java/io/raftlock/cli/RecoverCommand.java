@@ -44,7 +44,7 @@ final class RecoverCommand implements Callable<Integer> {
     @Mixin private @Nullable FoundingOptions options;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
-    private boolean yes;
+    private boolean skipsConfirmation;
 
     @Override
     public Integer call() {
@@ -62,15 +62,17 @@ final class RecoverCommand implements Callable<Integer> {
                 throw noData(config);
             }
             founding.requireNoneRunning(node, output);
-            SavedState saved = founder.read();
+            SavedState savedState = founder.read();
             FoundingOptions.Copy copy =
                     new FoundingOptions.Copy(
-                            saved.state(), saved.state().highestToken(), saved.lastWritten());
+                            savedState.state(),
+                            savedState.state().highestToken(),
+                            savedState.lastWritten());
             long epochBase = founding.epochBase(copy);
             long graceMillis = founding.graceMillis(founder, copy);
-            describe(config, saved, output.prose());
+            describe(config, savedState, output.prose());
             FoundingOptions.printContents(copy, graceMillis, output);
-            if (!yes) {
+            if (!skipsConfirmation) {
                 confirm(node, founding);
             }
             FoundingOptions.createCluster(config, founder, copy, epochBase, graceMillis, output);
@@ -88,28 +90,29 @@ final class RecoverCommand implements Callable<Integer> {
                         .formatted(config.dataDir()));
     }
 
-    private static void describe(ServerConfig config, SavedState saved, PrintWriter out) {
+    private static void describe(ServerConfig config, SavedState savedState, PrintWriter out) {
         out.printf("node        %s of cluster %s%n", config.nodeId(), config.cluster());
         out.printf("data        %s%n", config.dataDir());
-        out.printf("last wrote  %s%n", saved.lastWritten());
-        out.printf("last entry  %d of term %d%n", saved.lastIndex(), saved.lastTerm());
+        out.printf("last wrote  %s%n", savedState.lastWritten());
+        out.printf("last entry  %d of term %d%n", savedState.lastIndex(), savedState.lastTerm());
         out.printf(
                 "state       %d sessions, %d locks held%n",
-                saved.state().sessions().size(), saved.state().locks().size());
-        saved.damage().ifPresent(what -> out.printf("damage      %s%n", what));
+                savedState.state().sessions().size(), savedState.state().locks().size());
+        savedState.damage().ifPresent(damage -> out.printf("damage      %s%n", damage));
         out.printf("%nWhat the cluster did after that entry is unknown.%n");
-        String others =
+        String otherMemberIds =
                 Stream.concat(
                                 config.members().stream().map(ServerConfig.Member::id),
-                                saved.state().membership().all().stream().map(MemberRecord::id))
+                                savedState.state().membership().all().stream()
+                                        .map(MemberRecord::id))
                         .distinct()
                         .filter(id -> !id.equals(config.nodeId()))
                         .collect(Collectors.joining(", "));
-        if (!others.isEmpty()) {
+        if (!otherMemberIds.isEmpty()) {
             out.printf(
                     "The old members %s must never run again with their old data: stop them first,"
                             + " and empty their data directories.%n",
-                    others);
+                    otherMemberIds);
         }
         out.flush();
     }
@@ -128,10 +131,10 @@ final class RecoverCommand implements Callable<Integer> {
         err.printf("Type the name of the cluster to continue: ");
         err.flush();
         try {
-            String typed =
+            String reply =
                     new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()))
                             .readLine();
-            return typed != null && typed.strip().equals(cluster);
+            return reply != null && reply.strip().equals(cluster);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -29,20 +29,20 @@ record Redundancy(StatusReport before, StatusReport now) {
         List<Answer> members = now.answers().stream().filter(this::isMember).toList();
         int size = sizeOfCluster(members);
         int majority = size / 2 + 1;
-        long caughtUp = members.stream().filter(node -> problem(node).isEmpty()).count();
-        if (size == 1 || caughtUp > majority) {
+        long caughtUpCount = members.stream().filter(node -> problem(node).isEmpty()).count();
+        if (size == 1 || caughtUpCount > majority) {
             return Optional.empty();
         }
-        List<String> behind = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
         for (Answer member : members) {
-            problem(member).ifPresent(why -> behind.add(member.label() + " " + why));
+            problem(member).ifPresent(why -> problems.add(member.label() + " " + why));
         }
         if (members.size() < size) {
-            behind.add("%d members were not asked".formatted(size - members.size()));
+            problems.add("%d members were not asked".formatted(size - members.size()));
         }
         return Optional.of(
                 "the loss of one more node would cost the majority: "
-                        + behind.stream().collect(Collectors.joining("; ")));
+                        + problems.stream().collect(Collectors.joining("; ")));
     }
 
     /**
@@ -77,17 +77,19 @@ record Redundancy(StatusReport before, StatusReport now) {
                 .isPresent()) {
             return Optional.of("is stalled or far behind");
         }
-        long applied = ((Answer.Up) node).appliedIndex();
-        return applied >= leaderApplied()
+        long appliedIndex = ((Answer.Up) node).appliedIndex();
+        return appliedIndex >= targetAppliedIndex()
                 ? Optional.empty()
-                : Optional.of("has applied %d of %d entries".formatted(applied, leaderApplied()));
+                : Optional.of(
+                        "has applied %d of %d entries"
+                                .formatted(appliedIndex, targetAppliedIndex()));
     }
 
     /**
      * Returns the highest applied index in the earlier report. Non-members are ignored, because
      * their indexes may belong to another cluster's log.
      */
-    private long leaderApplied() {
+    private long targetAppliedIndex() {
         return before.answers().stream()
                 .filter(this::isMember)
                 .filter(Answer.Up.class::isInstance)

@@ -99,7 +99,7 @@ final class ReleaseCommand extends LeaderCommand {
     }
 
     /** Polls the lock once to see whether the holds have ended. */
-    private interface Check {
+    private interface ReleaseCheck {
         Progress run() throws InterruptedException;
     }
 
@@ -113,7 +113,8 @@ final class ReleaseCommand extends LeaderCommand {
                     "--grace: found %s, expected at most ten years"
                             .formatted(DurationText.format(grace)));
         }
-        String why = requireMaxBytes("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
+        String checkedReason =
+                requireMaxBytes("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
         String secret = cluster.adminSecretIfAny();
         LockView before = LockView.ask(leader, secret, name);
         if (!isForced) {
@@ -121,16 +122,16 @@ final class ReleaseCommand extends LeaderCommand {
                     ExitCode.CANNOT_START,
                     before.sentence() + "; nothing was changed: add --force to release it");
         }
-        List<Hold> holds = holds(before);
-        // No hold has the token 0, which a request takes to mean all holds.
-        if (holds.isEmpty() && hasUnlisted(before) && (token == null || token != 0)) {
+        List<Hold> holds = selectHolds(before);
+        // Never send --token 0: it matches no hold, but in a request 0 means all holds.
+        if (holds.isEmpty() && hasUnlistedHolders(before) && (token == null || token != 0)) {
             Request.ForceRelease request =
                     new Request.ForceRelease(
                             secret,
                             before.lock().name(),
                             token == null ? 0 : token,
                             grace.toMillis(),
-                            why);
+                            checkedReason);
             return releaseUnlisted(leader, request, before);
         }
         if (holds.isEmpty()) {
@@ -138,11 +139,15 @@ final class ReleaseCommand extends LeaderCommand {
             return ExitCode.OK;
         }
         // Release by token, so that a retried request cannot affect the next holder.
-        for (long each : tokens(holds)) {
+        for (long holdToken : tokens(holds)) {
             release(
                     leader,
                     new Request.ForceRelease(
-                            secret, before.lock().name(), each, grace.toMillis(), why),
+                            secret,
+                            before.lock().name(),
+                            holdToken,
+                            grace.toMillis(),
+                            checkedReason),
                     holds);
         }
         Progress after =
@@ -151,7 +156,7 @@ final class ReleaseCommand extends LeaderCommand {
                             LockView view = LockView.ask(leader, secret, name);
                             return new Progress(view, !isHeld(view, holds));
                         });
-        if (after.isReleased() && token == null && hasUnlisted(before)) {
+        if (after.isReleased() && token == null && hasUnlistedHolders(before)) {
             print(
                     "unfinished",
                     holds,
@@ -163,8 +168,9 @@ final class ReleaseCommand extends LeaderCommand {
     }
 
     /**
-     * Ends holds of a lock that has too many to list. Such holds are never cached, so they get a
-     * deadline, and they end when the cluster has committed their expiry.
+     * Ends holds that the leader did not list because the lock has too many holders. Such holds are
+     * never cached, so they get a deadline, and they end when the cluster has committed their
+     * expiry.
      */
     private int releaseUnlisted(LeaderCalls leader, Request.ForceRelease request, LockView before)
             throws InterruptedException {
@@ -188,20 +194,22 @@ final class ReleaseCommand extends LeaderCommand {
         if (view.isFree() || view.clockMillis() <= endMillis) {
             return new Progress(view, view.isFree());
         }
-        return awaitsExpiry(leader, request, endMillis)
+        return isExpiryPending(leader, request, endMillis)
                 ? new Progress(view, false)
                 : new Progress(LockView.ask(leader, request.secret(), name), true);
     }
 
     /**
      * Returns whether an unlisted hold has outlasted its deadline. A request with a token can be
-     * repeated to find out. One without a token would also end later holds of the session.
+     * repeated to find out. Repeating a request without a token would also end later holds of the
+     * session.
      */
-    private boolean awaitsExpiry(LeaderCalls leader, Request.ForceRelease request, long endMillis)
+    private boolean isExpiryPending(
+            LeaderCalls leader, Request.ForceRelease request, long endMillis)
             throws InterruptedException {
         if (token != null || session == null) {
             Response answer = leader.ask(withSession(request));
-            expectEnded(answer);
+            expectDoneOrNotHolder(answer);
             return answer instanceof Response.Done;
         }
         Response answer = leader.ask(new Request.ListLocksOfSession(request.secret(), session));
@@ -235,34 +243,35 @@ final class ReleaseCommand extends LeaderCommand {
             // Older clusters know only this request. Newer ones refuse it for a shared token.
             Response answer = leader.ask(request);
             if (token != null || !LeaderCalls.isRefused(answer, ErrorCode.CHANGE_REFUSED)) {
-                expectEnded(answer);
+                expectDoneOrNotHolder(answer);
                 return;
             }
         }
         for (Hold hold : holds) {
             if (hold.token() == request.token()) {
-                expectEnded(leader.ask(new Request.ForceReleaseOfSession(request, hold.session())));
+                expectDoneOrNotHolder(
+                        leader.ask(new Request.ForceReleaseOfSession(request, hold.session())));
             }
         }
     }
 
-    private static void expectEnded(Response answer) {
+    private static void expectDoneOrNotHolder(Response answer) {
         if (!LeaderCalls.isRefused(answer, ErrorCode.NOT_HOLDER)) {
             LeaderCalls.expect(answer, Response.Done.class);
         }
     }
 
     /** Returns the holds to end. */
-    private List<Hold> holds(LockView view) {
-        List<Hold> listed =
+    private List<Hold> selectHolds(LockView view) {
+        List<Hold> selectedHolds =
                 view.lock().holders().stream().filter(this::isSelected).map(Hold::of).toList();
-        if (token != null && session == null && listed.size() > 1) {
+        if (token != null && session == null && selectedHolds.size() > 1) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "several holds share token %d: add --session with a session listed by \"raft-lock lock\""
                             .formatted(token));
         }
-        return listed;
+        return selectedHolds;
     }
 
     private boolean isSelected(LockParty holder) {
@@ -274,7 +283,8 @@ final class ReleaseCommand extends LeaderCommand {
         return holds.stream().map(Hold::token).distinct().toList();
     }
 
-    private static boolean hasUnlisted(LockView view) {
+    /** Whether the leader truncated the list of holders. */
+    private static boolean hasUnlistedHolders(LockView view) {
         return view.lock().holderCount() > view.lock().holders().size();
     }
 
@@ -292,7 +302,7 @@ final class ReleaseCommand extends LeaderCommand {
                                         : holds.contains(Hold.of(holder)));
     }
 
-    private Progress awaitEnd(Check check) throws InterruptedException {
+    private Progress awaitEnd(ReleaseCheck check) throws InterruptedException {
         Duration limit = wait == null ? grace.plus(DEFAULT_EXTRA_WAIT) : wait;
         ProgressLines progress = new ProgressLines(output.err(), Duration.ofSeconds(5));
         long startNanos = System.nanoTime();

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * The replicated membership, with all addresses. While a member's disk or addresses are being
- * changed, it appears twice: the old entry, then the new one.
+ * changed, the member appears twice: the old entry, then the new one.
  */
 record ReplicatedMembers(long version, List<Member> entries) {
     ReplicatedMembers {
@@ -22,7 +22,8 @@ record ReplicatedMembers(long version, List<Member> entries) {
 
     /**
      * Returns the newest membership that any node reported, or empty if the cluster does not
-     * replicate it yet. Ties go to the leader, because only it knows which members are awaited.
+     * replicate it yet. Ties go to the leader, because only the leader knows which members are
+     * {@link MemberState#AWAITED}.
      */
     static Optional<ReplicatedMembers> newest(List<Answer> answers) {
         return answers.stream()

@@ -22,10 +22,10 @@ final class RestartWatch {
     private final HostPort address;
 
     /**
-     * The initial contact, or empty if the node was down. Closing {@link #calls} closes its
-     * connection.
+     * The initial contact, or empty if the node was down. The contact's connection is closed
+     * together with {@link #calls}.
      */
-    private final Optional<Contact> first;
+    private final Optional<Contact> initialContact;
 
     /** An open connection, and the node's start time unless the node is too old to report it. */
     private record Contact(Connection connection, Optional<Long> started) {}
@@ -33,8 +33,8 @@ final class RestartWatch {
     RestartWatch(NodeCalls calls, Answer node) {
         this.calls = calls;
         address = node.endpoint().address();
-        first = contact();
-        if (first.isEmpty() && node instanceof Answer.Up) {
+        initialContact = contact();
+        if (initialContact.isEmpty() && node instanceof Answer.Up) {
             throw new CommandException(
                     ExitCode.NOT_REDUNDANT,
                     node.label() + " has stopped answering: see its log, and try again");
@@ -43,19 +43,20 @@ final class RestartWatch {
 
     boolean hasRestarted() {
         // Read this first: only a response after the old connection closed proves a new process.
-        boolean hasEnded = first.filter(old -> old.connection().isOpen()).isEmpty();
-        Optional<Contact> now = contact();
-        if (now.isEmpty()) {
+        boolean isOldConnectionClosed =
+                initialContact.filter(old -> old.connection().isOpen()).isEmpty();
+        Optional<Contact> newContact = contact();
+        if (newContact.isEmpty()) {
             return false;
         }
-        now.get().connection().close();
-        Optional<Long> before = first.flatMap(Contact::started);
-        if (before.isPresent() || now.get().started().isPresent()) {
-            return !before.equals(now.get().started());
+        newContact.get().connection().close();
+        Optional<Long> initialStartMillis = initialContact.flatMap(Contact::started);
+        if (initialStartMillis.isPresent() || newContact.get().started().isPresent()) {
+            return !initialStartMillis.equals(newContact.get().started());
         }
         // The ping keeps the connection from idling out, and makes a rebooted host reset it.
-        first.ifPresent(old -> old.connection().ask(new Request.Status()));
-        return hasEnded;
+        initialContact.ifPresent(old -> old.connection().ask(new Request.Status()));
+        return isOldConnectionClosed;
     }
 
     private Optional<Contact> contact() {

@@ -19,20 +19,23 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Describes what a restore or recovery brings back from a copy, as text or as JSON. */
+/**
+ * Describes what a restore or recovery brings back from a snapshot of the lost cluster, as text or
+ * as JSON.
+ */
 final class RestoredContents {
     /** The maximum number of entries of each kind in the text output. */
     private static final int MAX_SHOWN = 20;
 
-    private final Snapshot copy;
+    private final Snapshot snapshot;
     private final List<LockRecord> reservations;
     private final List<LatchRecord> latches;
     private final List<SemaphoreLimit> semaphores;
 
-    RestoredContents(Snapshot copy) {
-        this.copy = copy;
-        Survivors survivors = new Survivors(copy);
-        reservations = survivors.reservations(copy.epochBase());
+    RestoredContents(Snapshot snapshot) {
+        this.snapshot = snapshot;
+        Survivors survivors = new Survivors(snapshot);
+        reservations = survivors.reservations(snapshot.epochBase());
         latches = survivors.latches();
         semaphores = survivors.limits();
     }
@@ -41,13 +44,16 @@ final class RestoredContents {
         return List.of(
                 "All %d sessions end, and %d locks become free. The following are restored as they were saved, even if"
                                 .formatted(
-                                        copy.sessions().size(),
-                                        copy.locks().size() - reservations.size())
+                                        snapshot.sessions().size(),
+                                        snapshot.locks().size() - reservations.size())
                         + " they were changed or removed later:",
-                copy.users().isEmpty()
+                snapshot.users().isEmpty()
                         ? "  users         none: everyone may use all locks"
-                        : line("users", copy.users(), user -> PrintableText.quoted(user.name())),
-                line("quotas", copy.quotas(), RestoredContents::text),
+                        : line(
+                                "users",
+                                snapshot.users(),
+                                user -> PrintableText.quoted(user.name())),
+                line("quotas", snapshot.quotas(), RestoredContents::text),
                 line("reservations", reservations, RestoredContents::text),
                 line("latches", latches, RestoredContents::text),
                 line("semaphores", semaphores, RestoredContents::text));
@@ -56,7 +62,7 @@ final class RestoredContents {
     /** Describes which holders may outlast the restore grace period. */
     String notCoveredBy(long graceMillis) {
         long longestMillis =
-                copy.locks().stream()
+                snapshot.locks().stream()
                         .flatMap(lock -> lock.holds().stream())
                         .filter(hold -> hold.isReservation() && hold.deadlineMillis() > 0)
                         .mapToLong(hold -> hold.deadlineMillis() - hold.sinceMillis())
@@ -71,14 +77,15 @@ final class RestoredContents {
                                 : "");
     }
 
-    private static <T> String line(String label, List<T> all, Function<T, String> text) {
-        String shown = all.stream().limit(MAX_SHOWN).map(text).collect(Collectors.joining(", "));
-        int more = all.size() - MAX_SHOWN;
+    private static <T> String line(String label, List<T> entries, Function<T, String> text) {
+        String shownEntries =
+                entries.stream().limit(MAX_SHOWN).map(text).collect(Collectors.joining(", "));
+        int omittedCount = entries.size() - MAX_SHOWN;
         return "  %-14s%s%s"
                 .formatted(
                         label,
-                        all.isEmpty() ? "none" : shown,
-                        more > 0 ? " and " + more + " more" : "");
+                        entries.isEmpty() ? "none" : shownEntries,
+                        omittedCount > 0 ? " and " + omittedCount + " more" : "");
     }
 
     private static String text(Quota quota) {
@@ -90,11 +97,11 @@ final class RestoredContents {
                         PrintableText.quoted(quota.name()));
     }
 
-    private static String text(LockRecord reserved) {
-        long leftMillis = reserved.hold().deadlineMillis();
+    private static String text(LockRecord reservation) {
+        long leftMillis = reservation.hold().deadlineMillis();
         return "%s (taken %s)"
                 .formatted(
-                        LockText.name(reserved.name()),
+                        LockText.name(reservation.name()),
                         leftMillis == 0 ? "without an expiry" : "for " + LockText.time(leftMillis));
     }
 
@@ -115,10 +122,10 @@ final class RestoredContents {
     ObjectNode json() {
         ObjectNode root = JsonText.object();
         List.of("users", "quotas", "reservations", "latches", "semaphores").forEach(root::putArray);
-        for (User user : copy.users()) {
+        for (User user : snapshot.users()) {
             root.withArray("users").add(user.name());
         }
-        for (Quota quota : copy.quotas()) {
+        for (Quota quota : snapshot.quotas()) {
             root.withArray("quotas")
                     .addObject()
                     .put("scope", word(quota.scope()))
@@ -126,11 +133,11 @@ final class RestoredContents {
                     .put("resource", word(quota.resource()))
                     .put("most", quota.most());
         }
-        for (LockRecord reserved : reservations) {
+        for (LockRecord reservation : reservations) {
             root.withArray("reservations")
                     .addObject()
-                    .put("name", reserved.name().value())
-                    .put("leftMillis", LockJson.leftMillis(reserved.hold().deadlineMillis(), 0));
+                    .put("name", reservation.name().value())
+                    .put("leftMillis", LockJson.leftMillis(reservation.hold().deadlineMillis(), 0));
         }
         for (LatchRecord latch : latches) {
             root.withArray("latches")

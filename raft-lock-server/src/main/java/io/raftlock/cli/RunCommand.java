@@ -130,13 +130,13 @@ final class RunCommand implements Callable<Integer> {
     private @Nullable String metadata;
 
     @Option(names = "--json", description = "Report events as JSON lines on standard error.")
-    private boolean json;
+    private boolean isJson;
 
     @Override
     public Integer call() throws InterruptedException {
-        CommandLine line = Objects.requireNonNull(spec).commandLine();
-        check(line.getParseResult().originalArgs());
-        RunListener report = new RunReport(name, json, isQuiet, line.getErr());
+        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
+        validateOptions(commandLine.getParseResult().originalArgs());
+        RunListener report = new RunReport(name, isJson, isQuiet, commandLine.getErr());
         try (JobControl control = JobControl.open()) {
             if (!control.keepsArguments()) {
                 command.forEach(RunCommand::requireDecoded);
@@ -184,7 +184,7 @@ final class RunCommand implements Callable<Integer> {
                 : message;
     }
 
-    private void check(List<String> originalArgs) {
+    private void validateOptions(List<String> originalArgs) {
         // Without "--", the command's options could be mistaken for ours.
         int delimiter = originalArgs.indexOf("--");
         if (delimiter < 0 || delimiter >= originalArgs.size() - command.size()) {

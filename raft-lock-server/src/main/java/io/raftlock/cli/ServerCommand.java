@@ -43,7 +43,7 @@ final class ServerCommand implements Callable<Integer> {
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(9);
 
-    private final AtomicReference<@Nullable RaftLockServer> started = new AtomicReference<>();
+    private final AtomicReference<@Nullable RaftLockServer> runningNode = new AtomicReference<>();
 
     /** The process's exit code once the node has stopped. */
     private volatile int exitCode = ExitCode.OK;
@@ -84,9 +84,9 @@ final class ServerCommand implements Callable<Integer> {
     private int serve() throws NodeStartException {
         try {
             ignoreHangup();
-            NodeConfig checked = configure();
-            checked.server().warnings().forEach(LOG::warn);
-            start(checked).awaitStop();
+            NodeConfig nodeConfig = configure();
+            nodeConfig.server().warnings().forEach(LOG::warn);
+            start(nodeConfig).awaitStop();
             return exitCode;
         } finally {
             LogQueue.SHARED.flush();
@@ -94,23 +94,25 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     private int check() throws NodeStartException {
-        CommandLine line = Objects.requireNonNull(spec).commandLine();
-        Consumer<String> report = text -> line.getErr().println("raft-lock: " + text);
+        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
+        Consumer<String> report = text -> commandLine.getErr().println("raft-lock: " + text);
         ConfigLoader loader = ConfigLoader.of(config);
         loader.misspelt(System.getenv().keySet()).forEach(report);
         if (!loader.misreadValues().isEmpty()) {
             loader.misreadValues().forEach(report);
             return ExitCode.CANNOT_START;
         }
-        NodeConfig checked = loader.node();
+        NodeConfig nodeConfig = loader.node();
         Optional<LogLevel> unused = loader.logLevel();
         try {
-            Preflight.checkForRestart(checked);
+            Preflight.checkForRestart(nodeConfig);
         } catch (ConfigException invalid) {
             throw loader.withSource(invalid);
         }
-        checked.server().warnings().forEach(report);
-        line.getOut().printf("the configuration of node %s is valid%n", checked.server().nodeId());
+        nodeConfig.server().warnings().forEach(report);
+        commandLine
+                .getOut()
+                .printf("the configuration of node %s is valid%n", nodeConfig.server().nodeId());
         return ExitCode.OK;
     }
 
@@ -137,9 +139,9 @@ final class ServerCommand implements Callable<Integer> {
         ConfigLoader loader = ConfigLoader.of(config);
         loader.misreadValues().forEach(LOG::warn);
         loader.misspelt(System.getenv().keySet()).forEach(LOG::warn);
-        NodeConfig checked = loader.node();
+        NodeConfig nodeConfig = loader.node();
         try {
-            Preflight.check(checked);
+            Preflight.check(nodeConfig);
         } catch (ConfigException invalid) {
             throw loader.withSource(invalid);
         }
@@ -149,18 +151,18 @@ final class ServerCommand implements Callable<Integer> {
                     "set by environment variables: {}",
                     String.join(", ", loader.keysFromVariables()));
         }
-        return checked;
+        return nodeConfig;
     }
 
-    private RaftLockServer start(NodeConfig checked) throws NodeStartException {
+    private RaftLockServer start(NodeConfig nodeConfig) throws NodeStartException {
         Thread hook = new Thread(this::stop, "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
-            RaftLockServer node = RaftLockServer.start(checked, this::onFatalError);
-            started.set(node);
+            RaftLockServer node = RaftLockServer.start(nodeConfig, this::onFatalError);
+            runningNode.set(node);
             return node;
         } finally {
-            if (started.get() == null) {
+            if (runningNode.get() == null) {
                 Runtime.getRuntime().removeShutdownHook(hook);
             }
         }
@@ -194,7 +196,7 @@ final class ServerCommand implements Callable<Integer> {
      * signal's.
      */
     private void stop() {
-        RaftLockServer node = started.get();
+        RaftLockServer node = runningNode.get();
         if (node != null) {
             close(node);
         }
@@ -206,15 +208,15 @@ final class ServerCommand implements Callable<Integer> {
      * nothing that the node has acknowledged.
      */
     private static void close(RaftLockServer node) {
-        Thread closing = new Thread(node::close, "close");
-        closing.setDaemon(true);
-        closing.start();
+        Thread closeThread = new Thread(node::close, "close");
+        closeThread.setDaemon(true);
+        closeThread.start();
         try {
-            closing.join(STOP_TIMEOUT.toMillis());
+            closeThread.join(STOP_TIMEOUT.toMillis());
         } catch (InterruptedException interrupted) {
             LOG.warn("interrupted while the node was stopping");
         }
-        if (closing.isAlive()) {
+        if (closeThread.isAlive()) {
             LOG.warn(
                     "the node has not stopped within {} s: ending the process",
                     STOP_TIMEOUT.toSeconds());

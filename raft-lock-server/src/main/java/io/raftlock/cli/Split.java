@@ -35,10 +35,10 @@ record Split(List<List<Answer.Up>> clusters) {
                                         Collectors.toList()));
         return byId.size() > 1
                 ? Optional.of(new Split(List.copyOf(byId.values())))
-                : byLeaders(nodes.stream().filter(node -> !node.isNotStarted()).toList());
+                : findByLeaders(nodes.stream().filter(node -> !node.isNotStarted()).toList());
     }
 
-    private static Optional<Split> byLeaders(List<Answer.Up> nodes) {
+    private static Optional<Split> findByLeaders(List<Answer.Up> nodes) {
         for (Answer.Up leader : nodes) {
             if (leader.leads() && nodes.stream().anyMatch(node -> isForeign(node, leader))) {
                 Map<Boolean, List<Answer.Up>> sides =
@@ -61,7 +61,8 @@ record Split(List<List<Answer.Up>> clusters) {
     /**
      * Whether the node belongs to a different cluster than the leader. A deposed leader of the same
      * cluster may still claim to lead, but it has an older term than its successor, and each is in
-     * the other's log. An awaited member has no log at all, so it cannot consider itself a voter.
+     * the other's log. An {@link MemberState#AWAITED} member has no log at all, so it cannot
+     * consider itself a voter.
      */
     private static boolean isForeign(Answer.Up node, Answer.Up leader) {
         if (follows(node, leader)

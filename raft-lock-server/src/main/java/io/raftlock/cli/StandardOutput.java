@@ -19,11 +19,11 @@ import java.nio.file.Path;
  * so that no command reports success after its result was lost. Used by the main thread.
  */
 final class StandardOutput extends OutputStream {
-    private static final int FILE_TYPE = 0xF000;
+    private static final int FILE_TYPE_MASK = 0xF000;
     private static final int PIPE = 0x1000;
     private static final int SOCKET = 0xC000;
 
-    private static @Nullable PrintStream installed;
+    private static @Nullable PrintStream installedStream;
 
     private final OutputStream out = new FileOutputStream(FileDescriptor.out);
     private boolean hasWritten;
@@ -33,13 +33,13 @@ final class StandardOutput extends OutputStream {
 
     static StandardOutput install() {
         StandardOutput output = new StandardOutput();
-        installed = new PrintStream(output, true, UTF_8);
+        installedStream = new PrintStream(output, true, UTF_8);
         return output;
     }
 
     /** Returns the stream for command results. */
     static PrintStream stream() {
-        return installed == null ? System.out : installed;
+        return installedStream == null ? System.out : installedStream;
     }
 
     @Override
@@ -52,9 +52,9 @@ final class StandardOutput extends OutputStream {
         try {
             out.write(bytes, offset, length);
             hasWritten |= length > 0;
-        } catch (IOException failed) {
-            failure = failed;
-            throw failed;
+        } catch (IOException writeFailure) {
+            failure = writeFailure;
+            throw writeFailure;
         }
     }
 
@@ -77,7 +77,8 @@ final class StandardOutput extends OutputStream {
     private static boolean isPipe() {
         try {
             int type =
-                    (Integer) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE;
+                    (Integer) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode")
+                            & FILE_TYPE_MASK;
             return type == PIPE || type == SOCKET;
         } catch (IOException | UnsupportedOperationException unknown) {
             return false;

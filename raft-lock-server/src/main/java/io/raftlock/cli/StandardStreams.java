@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Binary data on the standard input and output. */
+/** Helpers for passing binary data through the standard input and output. */
 final class StandardStreams {
     private StandardStreams() {}
 
@@ -38,7 +38,7 @@ final class StandardStreams {
         }
     }
 
-    /** Opens a spool file in the first writable candidate directory. */
+    /** Opens a self-deleting temporary file in the first writable candidate directory. */
     static FileChannel spoolFile() {
         List<String> failures = new ArrayList<>();
         for (String directory :

@@ -59,7 +59,7 @@ final class StatusCommand implements Callable<Integer> {
         Targets nodes = Objects.requireNonNull(targets);
         List<Endpoint> endpoints = nodes.resolve();
         try (StatusProbe probe = new StatusProbe(nodes.calls())) {
-            StatusReport report = ask(probe, endpoints);
+            StatusReport report = pollForLeader(probe, endpoints);
             Map<String, String> exposures = probe.exposures(report);
             output.print(StatusJson.render(report, exposures), StatusText.render(report));
             exposures.forEach(this::warn);
@@ -85,7 +85,7 @@ final class StatusCommand implements Callable<Integer> {
         output.err().printf("insecure: %s %s: see docs/security.md%n", node, exposure);
     }
 
-    private StatusReport ask(StatusProbe probe, List<Endpoint> endpoints)
+    private StatusReport pollForLeader(StatusProbe probe, List<Endpoint> endpoints)
             throws InterruptedException {
         long startNanos = System.nanoTime();
         StatusReport report = probe.ask(endpoints);

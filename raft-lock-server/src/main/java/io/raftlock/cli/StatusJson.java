@@ -31,7 +31,7 @@ final class StatusJson {
         report.split().ifPresent(split -> write(split, root));
         root.put("canGrant", report.canGrant().orElse(null));
         report.health().ifPresent(health -> write(health, root));
-        report.pendingUpgrade().ifPresent(holding -> root.put("upgradePending", true));
+        report.pendingUpgrade().ifPresent(nodeInfo -> root.put("upgradePending", true));
         return root;
     }
 

@@ -35,7 +35,7 @@ final class StatusProbe implements AutoCloseable {
      * @throws CommandException if no node responds, and one of them requires TLS
      */
     StatusReport ask(List<Endpoint> endpoints) {
-        StatusReport report = askFirst(endpoints);
+        StatusReport report = askWithStartupRetry(endpoints);
         if (report.up().isEmpty()) {
             for (Answer node : report.answers()) {
                 if (node instanceof Answer.Down down && down.why().equals(TlsRequired.REASON)) {
@@ -56,7 +56,7 @@ final class StatusProbe implements AutoCloseable {
      * loading this program's network and TLS code can use up the timeout, which must not be
      * mistaken for an outage.
      */
-    private StatusReport askFirst(List<Endpoint> endpoints) {
+    private StatusReport askWithStartupRetry(List<Endpoint> endpoints) {
         StatusReport report = new StatusReport(askAll(endpoints));
         boolean shouldRetry =
                 !hasAsked
@@ -92,8 +92,8 @@ final class StatusProbe implements AutoCloseable {
     }
 
     private List<Answer> askAll(List<Endpoint> endpoints) {
-        List<CompletableFuture<Answer>> asked = endpoints.stream().map(this::ask).toList();
-        return asked.stream().map(CompletableFuture::join).toList();
+        List<CompletableFuture<Answer>> pendingAnswers = endpoints.stream().map(this::ask).toList();
+        return pendingAnswers.stream().map(CompletableFuture::join).toList();
     }
 
     private CompletableFuture<Answer> ask(Endpoint endpoint) {

@@ -20,8 +20,8 @@ record StatusReport(List<Answer> answers) {
     }
 
     /** Returns a copy with these answers appended. */
-    StatusReport with(List<Answer> further) {
-        return new StatusReport(Stream.concat(answers.stream(), further.stream()).toList());
+    StatusReport with(List<Answer> moreAnswers) {
+        return new StatusReport(Stream.concat(answers.stream(), moreAnswers.stream()).toList());
     }
 
     /**
@@ -43,6 +43,7 @@ record StatusReport(List<Answer> answers) {
         return answers.stream().map(Answer::endpoint).toList();
     }
 
+    /** Returns the status of each node that responded. */
     List<NodeStatus> up() {
         return answers.stream()
                 .filter(Answer.Up.class::isInstance)
@@ -84,7 +85,7 @@ record StatusReport(List<Answer> answers) {
                         leader ->
                                 sourceOf(leader)
                                         .flatMap(Answer.Up::health)
-                                        .or(() -> ownView().map(ClusterHealth::new)));
+                                        .or(() -> observedMemberViews().map(ClusterHealth::new)));
     }
 
     /** Whether the cluster can grant locks. Empty if its leader is too old or too slow to say. */
@@ -104,7 +105,7 @@ record StatusReport(List<Answer> answers) {
                 .findFirst();
     }
 
-    private Optional<List<MemberView>> ownView() {
+    private Optional<List<MemberView>> observedMemberViews() {
         return membership()
                 .replicated()
                 .map(
@@ -130,30 +131,31 @@ record StatusReport(List<Answer> answers) {
 
     /**
      * Returns the leader of the highest known term, if it confirms that it is the leader and is
-     * ready. If it was not queried, a follower's report is enough. Empty if the nodes belong to
-     * different clusters.
+     * ready. If the leader was not queried, a follower's report is enough. Empty if the nodes
+     * belong to different clusters.
      */
     Optional<Leader> leader() {
         if (split().isPresent()) {
             return Optional.empty();
         }
         long term = up().stream().mapToLong(NodeStatus::term).max().orElse(0);
-        List<NodeStatus> current = up().stream().filter(status -> status.term() == term).toList();
-        return current.stream()
+        List<NodeStatus> nodesInTerm =
+                up().stream().filter(status -> status.term() == term).toList();
+        return nodesInTerm.stream()
                 .filter(status -> status.role().equals(LEADER))
                 // A new leader reports no leader id until it has applied all earlier entries.
                 .filter(status -> status.leaderId().equals(status.nodeId()))
                 .findFirst()
                 .or(
                         () ->
-                                current.stream()
+                                nodesInTerm.stream()
                                         .filter(status -> wasNotAsked(status.leaderId()))
                                         .findFirst())
                 .map(status -> new Leader(status.leaderId(), term, status.nodeId()));
     }
 
     /** Returns how many entries the leader has applied, or 0 if it does not answer. */
-    long leaderApplied() {
+    long leaderAppliedIndex() {
         String id = leader().map(Leader::id).orElse("");
         return up().stream()
                 .filter(status -> status.nodeId().equals(id))
@@ -192,19 +194,24 @@ record StatusReport(List<Answer> answers) {
             byIndex.computeIfAbsent(status.appliedIndex(), index -> new ArrayList<>()).add(status);
         }
         return byIndex.values().stream()
-                .filter(same -> same.stream().map(NodeStatus::digest).distinct().count() > 1)
+                .filter(
+                        nodesAtIndex ->
+                                nodesAtIndex.stream().map(NodeStatus::digest).distinct().count()
+                                        > 1)
                 .map(
-                        same ->
+                        nodesAtIndex ->
                                 "replicas differ at index %d: %s"
                                         .formatted(
-                                                same.get(0).appliedIndex(),
-                                                same.stream().map(NodeStatus::nodeId).toList()))
+                                                nodesAtIndex.get(0).appliedIndex(),
+                                                nodesAtIndex.stream()
+                                                        .map(NodeStatus::nodeId)
+                                                        .toList()))
                 .toList();
     }
 
     /**
-     * Returns the details of a node that is holding the log format back, unless another node
-     * reports a higher format.
+     * Returns the details of a node that is keeping an older log format because of {@code
+     * hold-format}, unless another node reports a higher format.
      */
     Optional<Response.NodeInfo> pendingUpgrade() {
         List<Response.NodeInfo> nodes =

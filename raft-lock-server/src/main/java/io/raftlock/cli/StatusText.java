@@ -25,7 +25,7 @@ final class StatusText {
                     "WAITERS",
                     "VERSION",
                     "STARTED");
-    private static final List<String> NUMERIC =
+    private static final List<String> NUMERIC_COLUMNS =
             List.of("TERM", "APPLIED", "SESSIONS", "HOLDS", "WAITERS");
 
     // Shown in place of the role.
@@ -45,7 +45,7 @@ final class StatusText {
     }
 
     private List<String> lines() {
-        TextTable table = new TextTable(HEADER, NUMERIC);
+        TextTable table = new TextTable(HEADER, NUMERIC_COLUMNS);
         report.answers().forEach(answer -> table.add(cells(answer)));
         List<String> lines = new ArrayList<>(table.lines());
         lines.add(summary());
@@ -92,8 +92,8 @@ final class StatusText {
     }
 
     /**
-     * Returns the label to show instead of the role for a non-member, or for an awaited or joining
-     * member.
+     * Returns the label to show instead of the role for a non-member, or for an {@link
+     * MemberState#AWAITED} or {@link MemberState#JOINING} member.
      */
     private Optional<String> membershipLabel(Answer answer) {
         if (membership.nonMembers().contains(answer)) {

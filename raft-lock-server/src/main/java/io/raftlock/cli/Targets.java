@@ -97,8 +97,8 @@ final class Targets {
     }
 
     private Optional<NodeSource.Configuration> config() {
-        return source() instanceof NodeSource.Configuration found
-                ? Optional.of(found)
+        return source() instanceof NodeSource.Configuration configuration
+                ? Optional.of(configuration)
                 : Optional.empty();
     }
 
@@ -210,7 +210,7 @@ final class Targets {
     }
 
     private Optional<Tls> configuredTls() {
-        return config().flatMap(found -> ConfigLoader.loadTls(found.file()));
+        return config().flatMap(configuration -> ConfigLoader.loadTls(configuration.file()));
     }
 
     private Path requiredKey() {
@@ -226,7 +226,7 @@ final class Targets {
     /**
      * Returns the secret that the nodes expect from operators.
      *
-     * @throws CommandException if neither the configuration nor the environment has it
+     * @throws CommandException if neither the configuration nor the environment has the secret
      */
     String adminSecret() {
         return findSecret().orElseThrow(this::noSecret);
@@ -241,7 +241,7 @@ final class Targets {
     }
 
     private Optional<String> findSecret() {
-        return config().flatMap(found -> ConfigLoader.loadAdminSecret(found.file()))
+        return config().flatMap(configuration -> ConfigLoader.loadAdminSecret(configuration.file()))
                 .map(AdminSecret::value)
                 .or(() -> variable(SECRET_VARIABLE).map(SecretText::strip));
     }

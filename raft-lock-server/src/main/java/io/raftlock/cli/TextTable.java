@@ -21,28 +21,31 @@ final class TextTable {
     private static final int LONG_CELL = 80;
 
     private final List<List<String>> rows = new ArrayList<>();
-    private final Collection<String> numeric;
+    private final Collection<String> numericColumns;
     private final int[] widths;
     private boolean isHeaderDrained;
 
     /**
      * Creates an empty table.
      *
-     * @param numeric the titles of the right-aligned columns
+     * @param numericColumns the titles of the right-aligned columns
      */
-    TextTable(List<String> header, Collection<String> numeric) {
-        this.numeric = numeric;
+    TextTable(List<String> header, Collection<String> numericColumns) {
+        this.numericColumns = numericColumns;
         rows.add(header);
         widths = new int[header.size()];
     }
 
-    /** Adds a row. If it has fewer cells than the header, the last may be wider than its column. */
+    /**
+     * Adds a row. If it has fewer cells than the header, its last cell may be wider than its
+     * column.
+     */
     void add(List<String> cells) {
         rows.add(cells.stream().map(OneLine::of).toList());
     }
 
     List<String> lines() {
-        widen();
+        widenColumns();
         return rows.stream().map(this::line).toList();
     }
 
@@ -59,15 +62,15 @@ final class TextTable {
         return lines;
     }
 
-    private void widen() {
-        for (int at = 0; at < widths.length; at++) {
-            int[] lengths = sortedLengths(at);
+    private void widenColumns() {
+        for (int column = 0; column < widths.length; column++) {
+            int[] lengths = sortedLengths(column);
             int median = lengths.length == 0 ? 0 : lengths[(lengths.length - 1) / 2];
             int limit = Math.min(LONG_CELL, Math.max(SHORT_CELL, 2 * median));
-            widths[at] = Math.max(widths[at], rows.get(0).get(at).length());
+            widths[column] = Math.max(widths[column], rows.get(0).get(column).length());
             for (int length : lengths) {
                 if (length <= limit) {
-                    widths[at] = Math.max(widths[at], length);
+                    widths[column] = Math.max(widths[column], length);
                 }
             }
         }
@@ -84,15 +87,16 @@ final class TextTable {
 
     private String line(List<String> row) {
         StringBuilder line = new StringBuilder();
-        for (int at = 0; at < row.size(); at++) {
-            String cell = row.get(at);
-            String padding = " ".repeat(Math.max(0, widths[at] - cell.length()));
-            line.append(at == 0 ? "" : GAP).append(isNumeric(at) ? padding + cell : cell + padding);
+        for (int column = 0; column < row.size(); column++) {
+            String cell = row.get(column);
+            String padding = " ".repeat(Math.max(0, widths[column] - cell.length()));
+            line.append(column == 0 ? "" : GAP)
+                    .append(isNumeric(column) ? padding + cell : cell + padding);
         }
         return line.toString().stripTrailing();
     }
 
     private boolean isNumeric(int column) {
-        return numeric.contains(rows.get(0).get(column));
+        return numericColumns.contains(rows.get(0).get(column));
     }
 }

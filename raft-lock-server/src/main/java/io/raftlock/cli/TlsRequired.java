@@ -11,7 +11,7 @@ final class TlsRequired {
 
     private TlsRequired() {}
 
-    /** Returns the error for a command that no node has answered. */
+    /** Returns the error to report when no node has responded and the given node requires TLS. */
     static CommandException at(HostPort node) {
         return new CommandException(
                 ExitCode.CANNOT_START,
@@ -20,8 +20,8 @@ final class TlsRequired {
     }
 
     /**
-     * Whether the node refused Hello because it requires TLS. There is no dedicated error code for
-     * this.
+     * Whether the node refused the protocol handshake because it requires TLS. There is no
+     * dedicated error code for this.
      */
     static boolean isReasonOf(Response greeting) {
         return greeting instanceof Response.Refused refusal

@@ -22,8 +22,8 @@ import java.util.List;
 final class TopCommand extends LeaderCommand {
     private static final int MAX_LIMIT = 100;
 
-    static final class Measures extends WordConverter<LockActivity.Measure> {
-        Measures() {
+    static final class MeasureConverter extends WordConverter<LockActivity.Measure> {
+        MeasureConverter() {
             super(LockActivity.Measure.values(), LockActivity.Measure::word);
         }
     }
@@ -31,10 +31,10 @@ final class TopCommand extends LeaderCommand {
     @Option(
             names = "--by",
             paramLabel = "MEASURE",
-            converter = Measures.class,
-            completionCandidates = Measures.class,
+            converter = MeasureConverter.class,
+            completionCandidates = MeasureConverter.class,
             description = "Rank by one of ${COMPLETION-CANDIDATES}. Default: grants.")
-    private LockActivity.Measure by = LockActivity.Measure.GRANTS;
+    private LockActivity.Measure measure = LockActivity.Measure.GRANTS;
 
     @Option(
             names = "--prefix",
@@ -56,7 +56,7 @@ final class TopCommand extends LeaderCommand {
         Response.Busiest busiest =
                 leader.ask(
                         new Request.ListBusiest(
-                                cluster.adminSecretIfAny(), checkedPrefix, by, limit),
+                                cluster.adminSecretIfAny(), checkedPrefix, measure, limit),
                         Response.Busiest.class);
         output.print(HistoryJson.busiest(busiest), lines(busiest));
         return ExitCode.OK;
@@ -67,7 +67,7 @@ final class TopCommand extends LeaderCommand {
             return List.of(
                     "no lock stands out by %s in the last %d minutes"
                             .formatted(
-                                    by.word(),
+                                    measure.word(),
                                     Duration.ofMillis(busiest.windowMillis()).toMinutes()));
         }
         List<String> header = List.of("LOCK", "GRANTS", "FAILED TRIES", "WAITING");

@@ -39,29 +39,31 @@ final class TransferCommand extends LeaderCommand {
                 new Request.TransferLeadership(
                         secret,
                         requireMaxBytes("ID", successor, ProtocolLimits.MAX_METADATA_BYTES));
-        Optional<String> recorded = recordedLeader(leader, secret);
-        String before = recorded.isPresent() ? recorded.get() : reportedLeader(leader);
-        if (before.equals(successor)) {
-            print("unchanged", before, "nothing to do: " + before + " is already the leader");
+        Optional<String> recordedOldLeader = recordedLeader(leader, secret);
+        String oldLeader =
+                recordedOldLeader.isPresent() ? recordedOldLeader.get() : reportedLeader(leader);
+        if (oldLeader.equals(successor)) {
+            print("unchanged", oldLeader, "nothing to do: " + oldLeader + " is already the leader");
             return ExitCode.OK;
         }
         // The response arrives once the successor is the leader.
         leader.ask(transfer, Response.Done.class);
-        // Without recorded ids, the successor may be too old for these requests, so ask the old
-        // leader.
-        Optional<String> next =
-                recorded.isPresent() ? recordedLeader(leader, secret) : Optional.empty();
-        String now = next.isPresent() ? next.get() : reportedLeader(leader);
-        if (successor.isEmpty() ? now.equals(before) : !now.equals(successor)) {
+        // If the membership is not replicated, the successor may be too old for the requests of
+        // recordedLeader(), so ask the old leader.
+        Optional<String> recordedNewLeader =
+                recordedOldLeader.isPresent() ? recordedLeader(leader, secret) : Optional.empty();
+        String newLeader =
+                recordedNewLeader.isPresent() ? recordedNewLeader.get() : reportedLeader(leader);
+        if (successor.isEmpty() ? newLeader.equals(oldLeader) : !newLeader.equals(successor)) {
             print(
                     "unfinished",
-                    now,
-                    now
+                    newLeader,
+                    newLeader
                             + " is the leader, because the successor did not keep the leadership:"
                             + " see \"raft-lock status\"");
             return ExitCode.NOT_FINISHED;
         }
-        print("done", now, now + " is now the leader, instead of " + before);
+        print("done", newLeader, newLeader + " is now the leader, instead of " + oldLeader);
         return ExitCode.OK;
     }
 
@@ -72,7 +74,7 @@ final class TransferCommand extends LeaderCommand {
      */
     private static Optional<String> recordedLeader(LeaderCalls leader, String secret)
             throws InterruptedException {
-        // Only the leader answers the first request, and the others go to the same node.
+        // Only the leader answers the first request, and the next two requests go to the same node.
         leader.ask(new Request.ListSessions(secret, "", 1), Response.Sessions.class);
         String leaderAddress =
                 leader.ask(new Request.Members(), Response.Members.class).ownAddress();

@@ -18,14 +18,16 @@ import java.util.stream.Collectors;
 record UserList(List<User> users) {
 
     static UserList read(LeaderCalls leader, String secret) throws InterruptedException {
-        List<User> all = new ArrayList<>();
-        List<User> next;
+        List<User> users = new ArrayList<>();
+        List<User> page;
         do {
-            String after = all.isEmpty() ? "" : all.get(all.size() - 1).name();
-            next = leader.ask(new Request.ListUsers(secret, after), Response.Users.class).users();
-            all.addAll(next);
-        } while (!next.isEmpty());
-        return new UserList(all);
+            String lastName = users.isEmpty() ? "" : users.get(users.size() - 1).name();
+            page =
+                    leader.ask(new Request.ListUsers(secret, lastName), Response.Users.class)
+                            .users();
+            users.addAll(page);
+        } while (!page.isEmpty());
+        return new UserList(users);
     }
 
     List<String> table() {

@@ -54,7 +54,7 @@ final class UserOptions {
                             : "the secret in %s needs a user: pass --user NAME or set %s"
                                     .formatted(file.get(), USER_VARIABLE));
         }
-        return user.map(found -> read(found, file.orElseThrow()));
+        return user.map(userName -> read(userName, file.orElseThrow()));
     }
 
     private static Login read(String user, Path file) {

@@ -36,12 +36,12 @@ import java.util.Objects;
         })
 final class UsersCommand {
     private static final int SECRET_BYTES = 32;
-    private static final String NAME =
+    private static final String NAME_DESCRIPTION =
             "Name of the user; \"anyone\" stands for clients without" + " credentials.";
-    private static final String RIGHT =
+    private static final String RIGHT_DESCRIPTION =
             "One of ${COMPLETION-CANDIDATES}. acquire, free and administer include inspect, and"
                     + " administer includes all.";
-    private static final String PREFIX =
+    private static final String PREFIX_DESCRIPTION =
             "Applies to locks whose names start with this prefix. Default: all locks.";
 
     /** The rights, as spelled on the command line. */
@@ -60,10 +60,10 @@ final class UsersCommand {
 
     /** The arguments that specify a user and a right. */
     static final class RightArguments {
-        @Parameters(index = "0", paramLabel = "NAME", description = NAME)
+        @Parameters(index = "0", paramLabel = "NAME", description = NAME_DESCRIPTION)
         private String name = "";
 
-        @Parameters(index = "1", paramLabel = "RIGHT", description = RIGHT)
+        @Parameters(index = "1", paramLabel = "RIGHT", description = RIGHT_DESCRIPTION)
         private @Nullable RightName action;
 
         @Parameters(
@@ -71,7 +71,7 @@ final class UsersCommand {
                 paramLabel = "PREFIX",
                 arity = "0..1",
                 defaultValue = "",
-                description = PREFIX)
+                description = PREFIX_DESCRIPTION)
         private String prefix = "";
 
         private Right right() {
@@ -127,7 +127,7 @@ final class UsersCommand {
             footer = "  raft-lock users add billing > billing.secret")
     int add(
             @Mixin CommonOptions options,
-            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name,
             @Option(
                             names = "--certificate",
                             description =
@@ -150,7 +150,7 @@ final class UsersCommand {
             footer = "  raft-lock users renew billing > billing.secret")
     int renew(
             @Mixin CommonOptions options,
-            @Parameters(paramLabel = "NAME", description = NAME) String name)
+            @Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name)
             throws InterruptedException {
         String secret = newSecret();
         options.change(new UserChange.Renew(name, Login.hash(secret)));
@@ -162,14 +162,14 @@ final class UsersCommand {
      * can be redirected to a file.
      */
     private static int show(CommonOptions options, String verb, String name, String secret) {
-        String done = verb + " " + PrintableText.quoted(name);
+        String message = verb + " " + PrintableText.quoted(name);
         ObjectNode json = JsonText.object().put("user", name);
         if (secret.isEmpty()) {
-            options.output.print(json, done);
+            options.output.print(json, message);
         } else {
             options.output
                     .err()
-                    .println(done + "; save the secret, because it is not shown again:");
+                    .println(message + "; save the secret, because it is not shown again:");
             options.output.print(json.put("secret", secret), secret);
             if (options.output.isClosed()) {
                 throw new CommandException(
@@ -194,7 +194,7 @@ final class UsersCommand {
             footer = "  raft-lock users remove billing")
     int remove(
             @Mixin CommonOptions options,
-            @Parameters(paramLabel = "NAME", description = NAME) String name)
+            @Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name)
             throws InterruptedException {
         options.change(new UserChange.Remove(name));
         return show(options, "removed", name, "");

@@ -12,30 +12,30 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Draws who waits for whom. Its nodes are locks and sessions. */
+/** Renders the wait-for graph, whose vertices are locks and sessions. */
 record WaitGraph(List<LockSummary> locks) {
     /**
-     * Returns trees: below a lock are its waiters, and below a waiter the locks that it holds. Each
-     * lock is drawn once.
+     * Returns the graph as text trees: below a lock are its waiters, and below a waiter the locks
+     * that it holds. Each lock is drawn once.
      */
     List<String> text() {
         if (locks.isEmpty()) {
             return List.of("nobody waits");
         }
-        Set<SessionId> waiting =
+        Set<SessionId> waitingSessions =
                 locks.stream()
                         .flatMap(lock -> lock.waiters().stream())
                         .map(LockParty::session)
                         .collect(Collectors.toSet());
-        Set<LockName> drawn = new HashSet<>();
+        Set<LockName> drawnLocks = new HashSet<>();
         List<String> lines = new ArrayList<>();
         // Start with holders that are not waiting, since they block the rest. Only cycles remain
         // after them.
         List<LockSummary> roots = new ArrayList<>(locks);
-        roots.sort(Comparator.comparing(lock -> isHeldBy(lock, waiting)));
+        roots.sort(Comparator.comparing(lock -> isHeldBy(lock, waitingSessions)));
         for (LockSummary root : roots) {
-            if (!drawn.contains(root.name())) {
-                lines.addAll(tree(root, drawn));
+            if (!drawnLocks.contains(root.name())) {
+                lines.addAll(tree(root, drawnLocks));
             }
         }
         return lines;
@@ -45,32 +45,32 @@ record WaitGraph(List<LockSummary> locks) {
         return lock.holders().stream().map(LockParty::session).anyMatch(sessions::contains);
     }
 
-    private List<String> tree(LockSummary lock, Set<LockName> drawn) {
-        if (!drawn.add(lock.name())) {
+    private List<String> tree(LockSummary lock, Set<LockName> drawnLocks) {
+        if (!drawnLocks.add(lock.name())) {
             return List.of(LockText.name(lock.name()) + " (see above)");
         }
         List<List<String>> branches = new ArrayList<>();
         for (LockParty waiter : lock.waiters()) {
-            List<List<String>> held = new ArrayList<>();
+            List<List<String>> heldLockTrees = new ArrayList<>();
             // Threads of one client often wait for each other, and expanding those waits adds
             // nothing.
             Set<SessionId> session = Set.of(waiter.session());
             if (!isHeldBy(lock, session)) {
                 for (LockSummary other : locks) {
                     if (isHeldBy(other, session)) {
-                        held.add(tree(other, drawn));
+                        heldLockTrees.add(tree(other, drawnLocks));
                     }
                 }
             }
             branches.add(
                     join(
                             LockText.party(waiter)
-                                    + (held.isEmpty() ? " waits" : " waits, and holds"),
-                            held));
+                                    + (heldLockTrees.isEmpty() ? " waits" : " waits, and holds"),
+                            heldLockTrees));
         }
-        int unlisted = lock.waiterCount() - lock.waiters().size();
-        if (unlisted > 0) {
-            branches.add(List.of("and " + unlisted + " more"));
+        int unlistedCount = lock.waiterCount() - lock.waiters().size();
+        if (unlistedCount > 0) {
+            branches.add(List.of("and " + unlistedCount + " more"));
         }
         return join(LockText.name(lock.name()) + " held by " + LockText.holders(lock), branches);
     }

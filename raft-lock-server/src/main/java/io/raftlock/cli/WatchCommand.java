@@ -74,14 +74,15 @@ final class WatchCommand extends LeaderCommand {
      * Polls until the lock changes. Keeps polling while there is no leader, since that is when
      * operators tend to watch.
      */
-    private LockView awaitChange(LeaderCalls leader, String secret, LockView shown)
+    private LockView awaitChange(LeaderCalls leader, String secret, LockView lastView)
             throws InterruptedException {
         while (true) {
             Thread.sleep(interval.toMillis());
             try {
-                LockView now = LockView.askWithStored(leader, secret, name);
-                if (!now.lock().equals(shown.lock()) || !now.stored().equals(shown.stored())) {
-                    return now;
+                LockView currentView = LockView.askWithStored(leader, secret, name);
+                if (!currentView.lock().equals(lastView.lock())
+                        || !currentView.stored().equals(lastView.stored())) {
+                    return currentView;
                 }
             } catch (CommandException failure) {
                 if (failure.exitCode() != ExitCode.NO_LEADER) {

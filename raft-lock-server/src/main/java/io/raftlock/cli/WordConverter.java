@@ -15,20 +15,20 @@ abstract class WordConverter<E> implements ITypeConverter<E>, Iterable<String> {
     private final Map<String, E> byWord = new LinkedHashMap<>();
 
     WordConverter(E[] constants, Function<E, String> word) {
-        for (E each : constants) {
-            byWord.put(word.apply(each), each);
+        for (E constant : constants) {
+            byWord.put(word.apply(constant), constant);
         }
     }
 
     @Override
     public E convert(String text) {
-        E found = byWord.get(text);
-        if (found == null) {
+        E match = byWord.get(text);
+        if (match == null) {
             throw new TypeConversionException(
                     "found %s, expected one of %s"
                             .formatted(PrintableText.quoted(text), String.join(", ", this)));
         }
-        return found;
+        return match;
     }
 
     @Override

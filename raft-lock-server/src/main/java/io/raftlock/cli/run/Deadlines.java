@@ -6,8 +6,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * When a job gets SIGTERM and SIGKILL unless its lease is renewed, in hundredths of a second since
- * boot. They are absolute, so a delay in sending them to the watchdog cannot postpone them.
+ * The times at which a job gets SIGTERM and SIGKILL unless its lease is renewed, in hundredths of a
+ * second since boot. They are absolute, so a delay in sending them to the watchdog cannot postpone
+ * them.
  */
 record Deadlines(long termCentis, long killCentis) {
     private static final Path UPTIME = Path.of("/proc/uptime");
@@ -22,18 +23,22 @@ record Deadlines(long termCentis, long killCentis) {
      *     makes the deadlines earlier
      */
     static Deadlines of(long nowCentis, Duration remaining, Duration ttl) {
-        long end = nowCentis + centis(remaining);
-        return new Deadlines(end - centis(ttl) / 3, end - centis(ttl) / 10);
+        long leaseEndCentis = nowCentis + centis(remaining);
+        return new Deadlines(leaseEndCentis - centis(ttl) / 3, leaseEndCentis - centis(ttl) / 10);
     }
 
     /**
      * Returns updated deadlines. After a forced release, the job gets nearly all of the revocation
-     * grace period, which may be shorter than the usual margin.
+     * grace period, which may be shorter than the tenth of the TTL that normally separates SIGKILL
+     * from the end of the lease.
      */
     Deadlines next(long nowCentis, Duration remaining, Duration ttl) {
-        Deadlines usual = of(nowCentis, remaining, ttl);
-        long kept = Math.min(killCentis, nowCentis + centis(remaining) - MIN_MARGIN_CENTIS);
-        return new Deadlines(usual.termCentis, Math.max(usual.killCentis, kept));
+        Deadlines defaultDeadlines = of(nowCentis, remaining, ttl);
+        long cappedKillCentis =
+                Math.min(killCentis, nowCentis + centis(remaining) - MIN_MARGIN_CENTIS);
+        return new Deadlines(
+                defaultDeadlines.termCentis,
+                Math.max(defaultDeadlines.killCentis, cappedKillCentis));
     }
 
     /**

@@ -16,18 +16,20 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Job control for a JVM started without {@code scripts/raft-lock}, which must catch signals and
- * start the job itself. The JVM reserves SIGQUIT and SIGUSR2, and passes on no file descriptor
+ * Job control for a JVM started without {@code scripts/raft-lock}. Such a JVM must catch signals
+ * and start the job itself. The JVM reserves SIGQUIT and SIGUSR2, and passes on no file descriptor
  * above 2.
  *
  * <p>A shutdown hook cannot tell which signal arrived, so this class uses {@code sun.misc.Signal}.
- * It does so by reflection, because the compiler's warning cannot be suppressed.
+ * It does so by reflection, because the compiler's warning about {@code sun.misc} cannot be
+ * suppressed.
  */
 final class DirectControl implements JobControl {
     private static final List<String> SIGNAL_NAMES = List.of("HUP", "INT", "TERM", "USR1", "WINCH");
     private static final int MAX_PENDING = 64;
 
-    private final BlockingQueue<PassedSignal> pending = new ArrayBlockingQueue<>(MAX_PENDING);
+    private final BlockingQueue<PassedSignal> pendingSignals =
+            new ArrayBlockingQueue<>(MAX_PENDING);
     private final Map<Object, Object> previousHandlers = new HashMap<>();
 
     @Override
@@ -43,7 +45,7 @@ final class DirectControl implements JobControl {
             MethodHandle offer =
                     MethodHandles.lookup()
                             .bind(
-                                    pending,
+                                    pendingSignals,
                                     "offer",
                                     MethodType.methodType(boolean.class, Object.class));
             for (String name : SIGNAL_NAMES) {
@@ -52,7 +54,7 @@ final class DirectControl implements JobControl {
                         MethodHandles.dropArguments(
                                 offer.bindTo(PassedSignal.valueOf(name)), 0, signalType);
                 Object handler = MethodHandleProxies.asInterfaceInstance(handlerType, enqueue);
-                previousHandlers.put(signal, handle(signal, handler));
+                previousHandlers.put(signal, installHandler(signal, handler));
             }
         } catch (ReflectiveOperationException failure) {
             throw new IllegalStateException(
@@ -61,7 +63,7 @@ final class DirectControl implements JobControl {
     }
 
     /** Installs a handler, and returns the previous one. */
-    private static Object handle(Object signal, Object handler)
+    private static Object installHandler(Object signal, Object handler)
             throws ReflectiveOperationException {
         return signal.getClass()
                 .getMethod("handle", signal.getClass(), Class.forName("sun.misc.SignalHandler"))
@@ -84,15 +86,15 @@ final class DirectControl implements JobControl {
 
     @Override
     public Optional<ReceivedSignal> awaitSignal(Duration timeout) throws InterruptedException {
-        return Optional.ofNullable(pending.poll(timeout.toNanos(), TimeUnit.NANOSECONDS))
+        return Optional.ofNullable(pendingSignals.poll(timeout.toNanos(), TimeUnit.NANOSECONDS))
                 .map(signal -> new ReceivedSignal(signal, false));
     }
 
     @Override
     public void close() {
         try {
-            for (Map.Entry<Object, Object> each : previousHandlers.entrySet()) {
-                handle(each.getKey(), each.getValue());
+            for (Map.Entry<Object, Object> entry : previousHandlers.entrySet()) {
+                installHandler(entry.getKey(), entry.getValue());
             }
         } catch (ReflectiveOperationException failure) {
             throw new IllegalStateException("a signal handler cannot be restored", failure);

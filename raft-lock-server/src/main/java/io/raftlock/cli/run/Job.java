@@ -21,7 +21,7 @@ final class Job {
      * A script that waits for the watchdog's start signal and exits if the pipe closes first, so
      * that the command never runs unguarded.
      */
-    private static final String GATE = "read -r _ <\"$1\" && shift && exec -- \"$@\"";
+    private static final String GATE_SCRIPT = "read -r _ <\"$1\" && shift && exec -- \"$@\"";
 
     private final long id;
     private final Runnable killCommand;
@@ -49,7 +49,8 @@ final class Job {
                 Stream.concat(Stream.of(gate.toString()), command.stream()).toList();
         StringBuilder exports = new StringBuilder();
         variables.forEach((name, value) -> exports.append(export(name, value)));
-        Process process = inNewSession(exports + GATE, "raft-lock", arguments).inheritIO().start();
+        Process process =
+                inNewSession(exports + GATE_SCRIPT, "raft-lock", arguments).inheritIO().start();
         return new Job(
                 process.pid(),
                 process::destroyForcibly,
@@ -68,10 +69,10 @@ final class Job {
 
     /** Returns a builder for a shell that leads a new POSIX session and reads no startup files. */
     static ProcessBuilder inNewSession(String script, String name, List<String> arguments) {
-        List<String> line =
+        List<String> commandLine =
                 new ArrayList<>(List.of("setsid", "bash", "--norc", "-p", "-c", script, name));
-        line.addAll(arguments);
-        return new ProcessBuilder(line);
+        commandLine.addAll(arguments);
+        return new ProcessBuilder(commandLine);
     }
 
     long id() {
@@ -87,13 +88,14 @@ final class Job {
         return exitCode.join();
     }
 
+    /** Whether the command and all other processes of the job have exited. */
     boolean hasEnded() throws IOException {
         return hasCommandEnded() && processes().isEmpty();
     }
 
     /**
-     * Whether a process has moved to another cgroup, as snaps do, where signals sent to this
-     * service do not reach it.
+     * Whether a process has moved to another cgroup, as Snap applications do. Signals sent to this
+     * service's cgroup do not reach such a process.
      */
     boolean hasLeftControlGroup() throws IOException {
         return processes().stream().anyMatch(Job::isInOtherControlGroup);
@@ -117,16 +119,17 @@ final class Job {
     }
 
     private List<ProcessHandle> processes() throws IOException {
-        List<ProcessHandle> found = new ArrayList<>();
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
-            for (Path process : all) {
+        List<ProcessHandle> processes = new ArrayList<>();
+        try (DirectoryStream<Path> processDirectories =
+                Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
+            for (Path process : processDirectories) {
                 long pid = Long.parseLong(process.toFile().getName());
                 if (ProcessStat.of(pid).filter(this::isLivingMember).isPresent()) {
-                    ProcessHandle.of(pid).ifPresent(found::add);
+                    ProcessHandle.of(pid).ifPresent(processes::add);
                 }
             }
         }
-        return found;
+        return processes;
     }
 
     private boolean isLivingMember(ProcessStat process) {

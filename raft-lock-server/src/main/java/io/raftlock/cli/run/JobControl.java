@@ -6,9 +6,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Represents the process that the user started, which receives signals and creates the job. */
+/**
+ * Represents the process that the user started, which receives signals and creates the
+ * <em>job</em>: the command and all the processes that it starts.
+ */
 public interface JobControl extends AutoCloseable {
-    /** The state of that process. */
+    /** The state of the process that the user started. */
     enum State {
         RUNNING,
         PAUSED,
@@ -30,6 +33,7 @@ public interface JobControl extends AutoCloseable {
     /** Starts queuing signals for {@link #awaitSignal}. Until then, they terminate this process. */
     void catchSignals();
 
+    /** Returns the next queued signal, or empty if none arrives within the timeout. */
     Optional<ReceivedSignal> awaitSignal(Duration timeout) throws InterruptedException;
 
     State state();

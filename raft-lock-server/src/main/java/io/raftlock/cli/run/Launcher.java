@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Job control through the {@code scripts/lib-run.sh} shell that wraps this JVM. The shell has
- * already forked the job, so that it inherits everything from the caller and nothing from the JVM.
+ * already forked the job, so that the job inherits everything from the caller and nothing from the
+ * JVM.
  *
  * <p>The shell reports {@code signal NAME}, {@code broadcast NAME} and the job's {@code exit CODE}
  * on one pipe, which a dedicated thread reads. The job reads its variables from a second pipe.
@@ -35,10 +36,11 @@ final class Launcher implements JobControl {
     private final long jobPid;
     private final Optional<ProcessHandle> jobHandle;
     private final String startPipe;
-    private final BlockingQueue<ReceivedSignal> pending = new ArrayBlockingQueue<>(MAX_PENDING);
+    private final BlockingQueue<ReceivedSignal> pendingSignals =
+            new ArrayBlockingQueue<>(MAX_PENDING);
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
-    private volatile boolean isCatching;
-    private volatile boolean isGone;
+    private volatile boolean isCatchingSignals;
+    private volatile boolean isShellGone;
 
     private Launcher(long shellPid, long jobPid, String startPipe) {
         this.shellPid = shellPid;
@@ -51,15 +53,17 @@ final class Launcher implements JobControl {
         String[] parts = property.split(",", -1);
         Launcher launcher =
                 new Launcher(
-                        Long.parseLong(parts[0]), Long.parseLong(parts[1]), descriptor(parts[3]));
-        FileReader events = new FileReader(descriptor(parts[2]), StandardCharsets.US_ASCII);
+                        Long.parseLong(parts[0]),
+                        Long.parseLong(parts[1]),
+                        descriptorPath(parts[3]));
+        FileReader events = new FileReader(descriptorPath(parts[2]), StandardCharsets.US_ASCII);
         Thread reader = new Thread(() -> launcher.read(new BufferedReader(events)), "launcher");
         reader.setDaemon(true);
         reader.start();
         return launcher;
     }
 
-    private static String descriptor(String number) {
+    private static String descriptorPath(String number) {
         return "/proc/self/fd/" + number;
     }
 
@@ -70,21 +74,21 @@ final class Launcher implements JobControl {
                 if (line.startsWith("exit ")) {
                     exitCode.complete(Integer.valueOf(value));
                 } else {
-                    received(PassedSignal.valueOf(value), line.startsWith("broadcast "));
+                    onSignal(PassedSignal.valueOf(value), line.startsWith("broadcast "));
                 }
             }
         } catch (IOException broken) {
             // Treat it as end of input: no more events will arrive.
         } finally {
-            isGone = true;
+            isShellGone = true;
             exitCode.complete(PassedSignal.KILLED);
         }
     }
 
-    private void received(PassedSignal signal, boolean isBroadcast) {
-        if (isCatching) {
+    private void onSignal(PassedSignal signal, boolean isBroadcast) {
+        if (isCatchingSignals) {
             // Like the kernel, drop signals that arrive faster than they are consumed.
-            boolean unused = pending.offer(new ReceivedSignal(signal, isBroadcast));
+            boolean unused = pendingSignals.offer(new ReceivedSignal(signal, isBroadcast));
         } else if (signal.isFatal()) {
             System.exit(signal.exitCode());
         }
@@ -97,20 +101,20 @@ final class Launcher implements JobControl {
 
     @Override
     public void catchSignals() {
-        isCatching = true;
+        isCatchingSignals = true;
     }
 
     @Override
     public Optional<ReceivedSignal> awaitSignal(Duration timeout) throws InterruptedException {
-        return Optional.ofNullable(pending.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
+        return Optional.ofNullable(pendingSignals.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     @Override
     public State state() {
-        Optional<ProcessStat> stat = isGone ? Optional.empty() : ProcessStat.of(shellPid);
+        Optional<ProcessStat> stat = isShellGone ? Optional.empty() : ProcessStat.of(shellPid);
         if (stat.isEmpty() || !stat.get().isAlive()) {
-            // Remember this, because the process id may be reused.
-            isGone = true;
+            // Remember that the shell is gone, because its process id may be reused.
+            isShellGone = true;
             return State.GONE;
         }
         return stat.get().isStopped() ? State.PAUSED : State.RUNNING;

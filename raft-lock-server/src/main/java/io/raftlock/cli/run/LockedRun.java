@@ -44,7 +44,7 @@ public record LockedRun(
                 }
                 if (state == JobControl.State.RUNNING) {
                     lastRunningNanos = System.nanoTime();
-                    if (acquire.isDone() && acquire.join().filter(this::awaitsRenewal).isEmpty()) {
+                    if (acquire.isDone() && acquire.join().filter(this::needsRenewal).isEmpty()) {
                         return run(command, acquire.join(), watchdog);
                     }
                 } else if (System.nanoTime() - lastRunningNanos > ttl.toNanos()) {
@@ -88,11 +88,11 @@ public record LockedRun(
                             listener.waiting();
                             return wait == null
                                     ? lock.withoutLimit().get().thenApply(Optional::of)
-                                    : lock.within().apply(wait).thenCompose(this::orLastTry);
+                                    : lock.within().apply(wait).thenCompose(this::retryOnceIfEmpty);
                         });
     }
 
-    private CompletableFuture<Optional<LockGrant>> orLastTry(Optional<LockGrant> grant) {
+    private CompletableFuture<Optional<LockGrant>> retryOnceIfEmpty(Optional<LockGrant> grant) {
         return grant.isPresent()
                 ? CompletableFuture.completedFuture(grant)
                 : lock.within().apply(Duration.ZERO);
@@ -102,7 +102,7 @@ public record LockedRun(
      * Whether to wait for a lease renewal before starting. After a failover, so little of the lease
      * may remain that the job would be terminated at once.
      */
-    private boolean awaitsRenewal(LockGrant grant) {
+    private boolean needsRenewal(LockGrant grant) {
         return grant.isHeld() && grant.remaining().compareTo(ttl.dividedBy(2)) < 0;
     }
 }

@@ -15,7 +15,7 @@ record ProcessStat(char state, long session, long threads) {
 
     private static final int MAX_BYTES = 1_024;
 
-    /** Returns empty if there is no such process. */
+    /** Reads the fields of a process, or returns empty if there is no such process. */
     static Optional<ProcessStat> of(long pid) {
         try (InputStream file = new FileInputStream("/proc/" + pid + "/stat")) {
             String stat = new String(file.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1);

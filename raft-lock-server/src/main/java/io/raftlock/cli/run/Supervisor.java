@@ -34,7 +34,7 @@ final class Supervisor {
     private final CompletableFuture<LossReason> loss;
     private final CompletableFuture<String> releaseRequest;
     private final PendingSignals signals = new PendingSignals();
-    private boolean isLost;
+    private boolean isLockLost;
 
     /**
      * Whether SIGTERM was received. Its sender then decides how long the job's processes may take
@@ -81,68 +81,74 @@ final class Supervisor {
             }
         }
         listener.ended(job.exitCode());
-        if (isLost && grant instanceof HeldGrant held) {
-            // Otherwise the history would show an orderly close.
-            held.giveUpLease();
+        if (isLockLost && grant instanceof HeldGrant heldGrant) {
+            // Otherwise the lock history would show a normal session close instead of a loss.
+            heldGrant.giveUpLease();
         }
-        return isLost ? ExitCode.LOCK_LOST : job.exitCode();
+        return isLockLost ? ExitCode.LOCK_LOST : job.exitCode();
     }
 
     /** Returns when the job has ended, or has to be killed. */
     private void supervise(Job job) throws IOException, InterruptedException {
-        Deadlines sent = Deadlines.of(Deadlines.nowCentis(), grant.remaining(), ttl);
-        watchdog.guard(job, sent);
+        Deadlines sentDeadlines = Deadlines.of(Deadlines.nowCentis(), grant.remaining(), ttl);
+        watchdog.guard(job, sentDeadlines);
         while (true) {
             forwardSignals(job);
-            // Read this before the lease: if the lease is still valid afterwards, the job ended
+            // Check the job before the lease: if the lease is still valid afterwards, the job ended
             // under the lock.
             boolean hasEnded = job.hasEnded();
-            Deadlines next = sent.next(Deadlines.nowCentis(), grant.remaining(), ttl);
+            Deadlines nextDeadlines =
+                    sentDeadlines.next(Deadlines.nowCentis(), grant.remaining(), ttl);
             JobControl.State state = control.state();
-            if (state != JobControl.State.RUNNING && next.killCentis() > sent.killCentis()) {
-                // Do not extend the deadlines while either process of "run" is paused or dead.
-                next = sent;
+            if (state != JobControl.State.RUNNING
+                    && nextDeadlines.killCentis() > sentDeadlines.killCentis()) {
+                // Do not extend the deadlines while the launcher shell or this JVM is paused or
+                // dead.
+                nextDeadlines = sentDeadlines;
             }
             if (state == JobControl.State.GONE) {
                 watchdog.terminate();
             }
-            if (next.differFrom(sent)) {
-                watchdog.move(next);
-                sent = next;
+            if (nextDeadlines.differFrom(sentDeadlines)) {
+                watchdog.move(nextDeadlines);
+                sentDeadlines = nextDeadlines;
             }
-            long now = Deadlines.nowCentis();
-            boolean isGuarded = watchdog.isAlive();
-            boolean isExpired = now >= next.killCentis() || watchdog.hasExpired();
+            long nowCentis = Deadlines.nowCentis();
+            boolean isWatchdogAlive = watchdog.isAlive();
+            boolean isExpired = nowCentis >= nextDeadlines.killCentis() || watchdog.hasExpired();
             boolean mustKill =
-                    !isGuarded || now >= Math.min(next.killCentis(), killLeftoversCentis);
+                    !isWatchdogAlive
+                            || nowCentis
+                                    >= Math.min(nextDeadlines.killCentis(), killLeftoversCentis);
             if (mustKill) {
                 job.kill();
             }
-            if (!isLost && (isExpired || !isGuarded || releaseRequest.isDone())) {
-                isLost = true;
+            if (!isLockLost && (isExpired || !isWatchdogAlive || releaseRequest.isDone())) {
+                isLockLost = true;
                 watchdog.terminate();
-                listener.losing(isGuarded || isExpired ? whyLost() : "its watchdog was killed");
+                listener.losing(
+                        isWatchdogAlive || isExpired ? whyLost() : "its watchdog was killed");
             }
             if (hasEnded || mustKill) {
                 return;
             }
             if (job.hasCommandEnded() && !isStopping) {
-                endLeftovers(now, next);
+                endLeftovers(nowCentis, nextDeadlines);
             }
         }
     }
 
-    /** Waits up to a tick for a signal, and passes on those that the job has not received. */
+    /** Waits up to a tick for a signal, and forwards the signals that the job has not received. */
     private void forwardSignals(Job job) throws IOException, InterruptedException {
         Optional<ReceivedSignal> received = control.awaitSignal(TICK);
-        long now = Deadlines.nowCentis();
+        long nowCentis = Deadlines.nowCentis();
         if (received.isPresent()) {
-            signals.add(received.get(), now);
+            signals.add(received.get(), nowCentis);
             isStopping |= received.get().signal() == PassedSignal.TERM;
         }
-        for (ReceivedSignal settled : signals.takeSettled(now)) {
-            if (!settled.isBroadcast() || job.hasLeftControlGroup()) {
-                watchdog.signal(settled.signal().name());
+        for (ReceivedSignal settledSignal : signals.takeSettled(nowCentis)) {
+            if (!settledSignal.isBroadcast() || job.hasLeftControlGroup()) {
+                watchdog.signal(settledSignal.signal().name());
             }
         }
     }

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 /**
  * The lock or semaphore permit that a command runs under.
  *
- * @param within acquires it with a timeout
- * @param withoutLimit acquires it without a timeout
+ * @param within acquires the lock or permit, yielding empty if the given timeout elapses
+ * @param withoutLimit acquires the lock or permit, waiting indefinitely
  */
 public record Wanted(
         Function<Duration, CompletableFuture<Optional<LockGrant>>> within,

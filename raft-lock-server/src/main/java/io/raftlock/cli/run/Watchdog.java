@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A small process that enforces a job's deadlines, even if this process is paused or dead. It runs
- * in its own POSIX session, so signals that a terminal or shell sends to this process do not reach
- * it. It reads one instruction per line, and treats end of input as the death of this process. For
- * use by one thread.
+ * A small process that enforces a job's deadlines, even if this JVM is paused or dead. The watchdog
+ * runs in its own POSIX session, so signals that a terminal or shell sends to this JVM do not reach
+ * it. It reads one instruction per line, and treats end of input as the death of this JVM. For use
+ * by one thread.
  */
 final class Watchdog implements AutoCloseable {
     private static final long EXIT_TIMEOUT_SECONDS = 2;
@@ -52,20 +52,21 @@ final class Watchdog implements AutoCloseable {
     }
 
     /** Sets the initial deadlines and lets the job start. This must be the first instruction. */
-    void guard(Job job, Deadlines first) {
-        send(job.id() + " " + first.termCentis() + " " + first.killCentis());
+    void guard(Job job, Deadlines initialDeadlines) {
+        send(job.id() + " " + initialDeadlines.termCentis() + " " + initialDeadlines.killCentis());
     }
 
     /** Updates the deadlines. Has no effect once a deadline has passed. */
-    void move(Deadlines next) {
-        send("deadlines " + next.termCentis() + " " + next.killCentis());
+    void move(Deadlines newDeadlines) {
+        send("deadlines " + newDeadlines.termCentis() + " " + newDeadlines.killCentis());
     }
 
+    /** Sends the named signal, such as {@code HUP}, to the job. */
     void signal(String name) {
         send("signal " + name);
     }
 
-    /** Sends SIGTERM, unless a deadline or this method has done so. */
+    /** Sends SIGTERM to the job, unless a deadline or an earlier call has already triggered it. */
     void terminate() {
         send("terminate");
     }
