@@ -24,9 +24,9 @@ public record AdminSecret(String value) {
      * Returns whether the text equals the secret. The comparison takes the same time for all texts
      * of the same length.
      */
-    public boolean matches(String shown) {
+    public boolean matches(String candidate) {
         return MessageDigest.isEqual(
-                value.getBytes(StandardCharsets.UTF_8), shown.getBytes(StandardCharsets.UTF_8));
+                value.getBytes(StandardCharsets.UTF_8), candidate.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

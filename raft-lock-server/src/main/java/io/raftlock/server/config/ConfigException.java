@@ -12,7 +12,7 @@ public final class ConfigException extends RuntimeException {
     /**
      * Creates an exception about one key.
      *
-     * @param key as in the file, with dots between levels, such as {@code session.max-ttl}
+     * @param key the key's name, with dots between levels, such as {@code session.max-ttl}
      * @param problem what was found, what was expected, and what to do
      */
     public ConfigException(String key, String problem) {
@@ -25,12 +25,12 @@ public final class ConfigException extends RuntimeException {
         this.problem = problem;
     }
 
-    /** The whole file cannot be used. */
+    /** Creates an exception about the file as a whole. */
     static ConfigException of(Path file, String problem, @Nullable Throwable cause) {
         return new ConfigException("", problem, file + ": " + problem, cause);
     }
 
-    /** The error is in that line, and not in the value of a key. */
+    /** Creates an exception about a line of the file, rather than the value of a key. */
     static ConfigException of(Path file, int line, String problem, @Nullable Throwable cause) {
         return new ConfigException("", problem, file + ":" + line + ": " + problem, cause);
     }

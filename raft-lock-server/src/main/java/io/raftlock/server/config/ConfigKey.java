@@ -14,30 +14,37 @@ public final class ConfigKey<T> {
     private final String name;
     private final Function<String, T> parser;
     private final Optional<T> defaultValue;
-    private final String expected;
-    private final Consumer<T> bounds;
+    private final String valueDescription;
+    private final Consumer<T> boundsCheck;
 
     private ConfigKey(
             String name,
             Function<String, T> parser,
             Optional<T> defaultValue,
-            String expected,
-            Consumer<T> bounds) {
+            String valueDescription,
+            Consumer<T> boundsCheck) {
         this.name = name;
         this.parser = parser;
         this.defaultValue = defaultValue;
-        this.expected = expected;
-        this.bounds = bounds;
+        this.valueDescription = valueDescription;
+        this.boundsCheck = boundsCheck;
     }
 
-    /** Creates a key with a default. Parsers reject a text with an IllegalArgumentException. */
+    /**
+     * Creates a key with a default. The parser must throw {@link IllegalArgumentException} for
+     * invalid text.
+     */
     static <T> ConfigKey<T> of(String name, Function<String, T> parser, T defaultValue) {
         return new ConfigKey<>(name, parser, Optional.of(defaultValue), "", value -> {});
     }
 
-    /** Creates a key without a default, which {@code expected} describes if it is missing. */
-    static <T> ConfigKey<T> required(String name, Function<String, T> parser, String expected) {
-        return new ConfigKey<>(name, parser, Optional.empty(), expected, value -> {});
+    /**
+     * Creates a key without a default. If the key is missing, the error message includes {@code
+     * valueDescription}.
+     */
+    static <T> ConfigKey<T> required(
+            String name, Function<String, T> parser, String valueDescription) {
+        return new ConfigKey<>(name, parser, Optional.empty(), valueDescription, value -> {});
     }
 
     static <T> ConfigKey<Optional<T>> optional(String name, Function<String, T> parser) {
@@ -63,7 +70,10 @@ public final class ConfigKey<T> {
                         "a duration from " + format(min) + " to " + format(max));
     }
 
-    /** Returns this key with a further bound, and its description for error messages. */
+    /**
+     * Returns a copy of this key with an additional constraint, which {@code description} explains
+     * in error messages.
+     */
     ConfigKey<T> where(Predicate<T> isValid, String description) {
         Consumer<T> bound =
                 value -> {
@@ -72,13 +82,18 @@ public final class ConfigKey<T> {
                                 name, "found " + format(value) + ", expected " + description);
                     }
                 };
-        return new ConfigKey<>(name, parser, defaultValue, expected, bounds.andThen(bound));
+        return new ConfigKey<>(
+                name, parser, defaultValue, valueDescription, boundsCheck.andThen(bound));
     }
 
     /** Returns the key of one list entry, such as {@code members[2].id}. */
     ConfigKey<T> at(int index) {
         return new ConfigKey<>(
-                name.replace("[]", "[" + index + "]"), parser, defaultValue, expected, bounds);
+                name.replace("[]", "[" + index + "]"),
+                parser,
+                defaultValue,
+                valueDescription,
+                boundsCheck);
     }
 
     /** Returns the name, with dots between levels and {@code []} after the name of a list. */
@@ -93,7 +108,7 @@ public final class ConfigKey<T> {
     /** Returns the default, or throws a {@link ConfigException} if the key is required. */
     T defaultValue() {
         return defaultValue.orElseThrow(
-                () -> new ConfigException(name, "missing, expected " + expected));
+                () -> new ConfigException(name, "missing, expected " + valueDescription));
     }
 
     T parse(String text) {
@@ -104,7 +119,7 @@ public final class ConfigKey<T> {
 
     /** Throws a {@link ConfigException} if the value is out of bounds. */
     void check(T value) {
-        bounds.accept(value);
+        boundsCheck.accept(value);
     }
 
     private static String format(Object value) {

@@ -34,7 +34,9 @@ public final class ConfigKeys {
     private static final List<ConfigKey<?>> SETTINGS = new ArrayList<>();
     private static final int MAX_MIB = 1 << 20;
 
-    /** A restore cannot write an older format. */
+    /**
+     * The minimum value of {@code hold-format}, because a restore cannot write an older log format.
+     */
     private static final int OLDEST_HELD_FORMAT = 6;
 
     // Identity and membership
@@ -142,7 +144,7 @@ public final class ConfigKeys {
         return List.copyOf(NAMES);
     }
 
-    /** Returns the keys that {@link NodeConfig#get} serves. */
+    /** Returns the keys that can be read with {@link NodeConfig#get}. */
     static List<ConfigKey<?>> settings() {
         return List.copyOf(SETTINGS);
     }
@@ -153,7 +155,7 @@ public final class ConfigKeys {
         return key;
     }
 
-    /** Registers a key whose value the {@link NodeConfig} carries. */
+    /** Registers a key whose value is read with {@link NodeConfig#get}. */
     private static <T> ConfigKey<T> setting(ConfigKey<T> key) {
         SETTINGS.add(key);
         return declare(key);

@@ -21,15 +21,15 @@ public final class ConfigLoader {
     private final BinaryOperator<String> expansion;
 
     /** The base of relative paths. */
-    private final Path folder;
+    private final Path baseDirectory;
 
     ConfigLoader(@Nullable Path file, UnaryOperator<@Nullable String> environment) {
         this.file = file;
         yaml = file == null ? null : new ConfigYaml(file);
-        folder = file == null ? Path.of("") : file.toAbsolutePath().resolveSibling("");
+        baseDirectory = file == null ? Path.of("") : file.toAbsolutePath().resolveSibling("");
         variables = new ConfigVariables(environment, yaml == null ? null : yaml.keys());
-        ValueText inFile = new ValueText(environment);
-        expansion = (key, text) -> variables.sets(key) ? text : inFile.expand(text);
+        ValueText expander = new ValueText(environment);
+        expansion = (key, text) -> variables.sets(key) ? text : expander.expand(text);
     }
 
     /**
@@ -55,8 +55,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads only the members, for a command that contacts the nodes, since variables used in other
-     * values might not be set in its environment.
+     * Reads only the members, for a command that contacts the nodes. Other values might use
+     * variables that are not set in the command's environment.
      *
      * @throws ConfigException if the file cannot be read or its members are wrong
      */
@@ -83,13 +83,13 @@ public final class ConfigLoader {
     }
 
     /**
-     * Like {@link #node}, but refuses the keys that a {@link ServerConfig} cannot carry.
+     * Like {@link #node}, but rejects settings that a {@link ServerConfig} cannot represent.
      *
      * @throws ConfigException if any value is wrong
      */
     public ServerConfig config() {
-        NodeConfig whole = node();
-        return read(values -> whole.serverAlone());
+        NodeConfig nodeConfig = node();
+        return read(values -> nodeConfig.toServerConfig());
     }
 
     /**
@@ -122,35 +122,38 @@ public final class ConfigLoader {
     }
 
     /**
-     * Returns a line for each unquoted value in the file that loses its beginning to YAML's syntax.
+     * Returns a warning for each unquoted value in the file whose beginning YAML parses as an
+     * alias, anchor or tag.
      */
     public List<String> misreadValues() {
         return yaml == null ? List.of() : yaml.misreadValues();
     }
 
-    /** Returns a line for each of these variables that looks like a misspelt key. */
+    /**
+     * Returns a warning for each of the named environment variables that looks like a misspelt key.
+     */
     public List<String> misspelt(Set<String> names) {
         return variables.warnings(names);
     }
 
     /**
-     * Returns an error that was found later, annotated with the variable or file that set its key.
+     * Annotates an error found after loading with the variable or file that set the offending key.
      */
-    public ConfigException withSource(ConfigException wrong) {
-        return file == null || variables.sets(wrong.key()) ? wrong.inVariable() : wrong.in(file, 0);
+    public ConfigException withSource(ConfigException error) {
+        return file == null || variables.sets(error.key()) ? error.inVariable() : error.in(file, 0);
     }
 
-    private ConfigException locate(ConfigException wrong) {
-        return yaml == null || variables.sets(wrong.key())
-                ? wrong.inVariable()
-                : yaml.locate(wrong);
+    private ConfigException locate(ConfigException error) {
+        return yaml == null || variables.sets(error.key())
+                ? error.inVariable()
+                : yaml.locate(error);
     }
 
     private <T> T read(Function<ConfigValues, T> convert) {
         try {
-            return convert.apply(new ConfigValues(variables.merged(), folder, expansion));
-        } catch (ConfigException wrong) {
-            throw locate(wrong);
+            return convert.apply(new ConfigValues(variables.merged(), baseDirectory, expansion));
+        } catch (ConfigException error) {
+            throw locate(error);
         }
     }
 }

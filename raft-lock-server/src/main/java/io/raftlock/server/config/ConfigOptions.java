@@ -8,25 +8,25 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The configuration of a node as supplied by an application: the keys of the file, with dots
+ * The configuration of a node as supplied by an application: the keys of the YAML file, with dots
  * between levels, such as {@code session.min-ttl} and {@code members[0].id}. Values are taken
  * literally.
  */
 public final class ConfigOptions {
     private final Map<String, String> options;
-    private final Set<String> known = new TreeSet<>();
+    private final Set<String> knownKeys = new TreeSet<>();
 
     private ConfigOptions(Map<String, String> options) {
         this.options = options;
     }
 
     /**
-     * Like {@link #readNode}, but refuses the options that a {@link ServerConfig} cannot carry.
+     * Like {@link #readNode}, but rejects options that a {@link ServerConfig} cannot represent.
      *
      * @throws ConfigException naming the first key that is unknown, missing or has a wrong value
      */
     public static ServerConfig read(Map<String, String> options) {
-        return readNode(options).serverAlone();
+        return readNode(options).toServerConfig();
     }
 
     /**
@@ -36,9 +36,9 @@ public final class ConfigOptions {
      */
     public static NodeConfig readNode(Map<String, String> options) {
         ConfigOptions reader = new ConfigOptions(options);
-        RawConfig found = reader.read();
-        reader.refuseUnknown();
-        return new ConfigValues(found, Path.of(""), (key, text) -> text).node();
+        RawConfig rawConfig = reader.read();
+        reader.rejectUnknownKeys();
+        return new ConfigValues(rawConfig, Path.of(""), (key, text) -> text).node();
     }
 
     private RawConfig read() {
@@ -62,16 +62,16 @@ public final class ConfigOptions {
     }
 
     private @Nullable String value(String key) {
-        known.add(key);
+        knownKeys.add(key);
         return options.get(key);
     }
 
-    private void refuseUnknown() {
+    private void rejectUnknownKeys() {
         for (String key : options.keySet()) {
-            if (!known.contains(key)) {
-                known.removeIf(each -> each.startsWith("members["));
+            if (!knownKeys.contains(key)) {
+                knownKeys.removeIf(each -> each.startsWith("members["));
                 throw new ConfigException(
-                        key, "unknown key, expected one of " + String.join(", ", known));
+                        key, "unknown key, expected one of " + String.join(", ", knownKeys));
             }
         }
     }

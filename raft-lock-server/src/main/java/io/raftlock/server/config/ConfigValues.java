@@ -23,19 +23,19 @@ import java.util.stream.IntStream;
  */
 final class ConfigValues {
     private final RawConfig raw;
-    private final Path folder;
+    private final Path baseDirectory;
     private final BinaryOperator<String> expansion;
 
     /**
      * Creates a parser for the given text.
      *
-     * @param folder the base of relative paths
+     * @param baseDirectory the base of relative paths
      * @param expansion takes a key and its text, and expands the variables in the text or throws an
      *     IllegalArgumentException
      */
-    ConfigValues(RawConfig raw, Path folder, BinaryOperator<String> expansion) {
+    ConfigValues(RawConfig raw, Path baseDirectory, BinaryOperator<String> expansion) {
         this.raw = raw;
-        this.folder = folder;
+        this.baseDirectory = baseDirectory;
         this.expansion = expansion;
     }
 
@@ -55,7 +55,7 @@ final class ConfigValues {
     private ServerConfig server() {
         String nodeId = get(ConfigKeys.NODE_ID);
         String cluster = get(ConfigKeys.CLUSTER);
-        Path dataDir = folder.resolve(get(ConfigKeys.DATA_DIR));
+        Path dataDir = baseDirectory.resolve(get(ConfigKeys.DATA_DIR));
         List<Member> members = members();
         ServerConfig.checkMembership(nodeId, members);
         Member self = ServerConfig.memberOf(nodeId, members);
@@ -88,9 +88,9 @@ final class ConfigValues {
         }
         return Optional.of(
                 new Tls(
-                        folder.resolve(get(ConfigKeys.TLS_CERTIFICATE)),
-                        folder.resolve(get(ConfigKeys.TLS_KEY)),
-                        folder.resolve(get(ConfigKeys.TLS_AUTHORITY)),
+                        baseDirectory.resolve(get(ConfigKeys.TLS_CERTIFICATE)),
+                        baseDirectory.resolve(get(ConfigKeys.TLS_KEY)),
+                        baseDirectory.resolve(get(ConfigKeys.TLS_AUTHORITY)),
                         get(ConfigKeys.TLS_MODE)));
     }
 
@@ -124,11 +124,12 @@ final class ConfigValues {
         }
         try {
             String expanded = expansion.apply(key.name(), text);
-            // Spaces around the data directory are refused instead: that very name may hold data.
+            // Reject spaces around data-dir rather than strip them: a directory whose name includes
+            // the spaces may already hold data.
             boolean keepsSpaces = key.name().equals(ConfigKeys.DATA_DIR.name());
             return key.parse(keepsSpaces ? expanded : ValueText.strip(expanded));
-        } catch (IllegalArgumentException wrong) {
-            throw new ConfigException(key.name(), String.valueOf(wrong.getMessage()));
+        } catch (IllegalArgumentException error) {
+            throw new ConfigException(key.name(), String.valueOf(error.getMessage()));
         }
     }
 }

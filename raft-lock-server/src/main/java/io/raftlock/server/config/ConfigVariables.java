@@ -24,15 +24,18 @@ final class ConfigVariables {
     private static final String PREFIX = "RAFT_LOCK_";
     private static final Pattern MEMBER = Pattern.compile("([^=/]+)=([^=/]+)/([^=/]+)");
 
-    /** What Kubernetes sets in each container for a service such as raft-lock-api. */
+    /**
+     * Matches the variables that Kubernetes sets in each container for a service such as
+     * raft-lock-api.
+     */
     private static final Pattern SERVICE_LINK = Pattern.compile(".*_(SERVICE_HOST|PORT(_.*)?)");
 
     private final Map<String, String> values = new LinkedHashMap<>();
-    private final RawConfig inFile;
+    private final RawConfig fileConfig;
 
     /** Reads the variables. The file is null if there is none. */
     ConfigVariables(UnaryOperator<@Nullable String> environment, @Nullable RawConfig file) {
-        inFile = file == null ? new RawConfig() : file;
+        fileConfig = file == null ? new RawConfig() : file;
         for (String key : KEYS) {
             String value = environment.apply(nameOf(key));
             if (value != null && !value.isBlank() && !isUsedByFile(nameOf(key))) {
@@ -40,12 +43,12 @@ final class ConfigVariables {
             }
         }
         if (file != null) {
-            // Operators have it in their shells for commands, perhaps for another cluster.
+            // Operators export the admin secret for CLI commands, perhaps for another cluster.
             values.remove(ConfigKeys.ADMIN_SECRET.name());
         }
     }
 
-    /** Returns the variable for a key. All entries of a list have the same one. */
+    /** Returns the variable for a key. All entries of a list share one variable. */
     static String nameOf(String key) {
         return PREFIX + withoutIndex(key).toUpperCase(Locale.ROOT).replaceAll("[.-]", "_");
     }
@@ -54,11 +57,15 @@ final class ConfigVariables {
         return key.replaceFirst("\\[.*", "");
     }
 
-    /** A variable that the file expands, for example within a path, does not override a key. */
+    /**
+     * Whether the file refers to the variable, for example within a path. Such a variable does not
+     * override a key.
+     */
     private boolean isUsedByFile(String name) {
-        return inFile.usesVariable(name);
+        return fileConfig.usesVariable(name);
     }
 
+    /** Whether an environment variable supplies the key's value. */
     boolean sets(String key) {
         return values.containsKey(withoutIndex(key));
     }
@@ -69,16 +76,16 @@ final class ConfigVariables {
 
     /** Returns the keys of the file and of the variables together. */
     RawConfig merged() {
-        RawConfig all = inFile.copy();
+        RawConfig mergedConfig = fileConfig.copy();
         values.forEach(
                 (key, text) -> {
                     if (key.equals(RawConfig.MEMBERS)) {
-                        setMembers(all, text);
+                        setMembers(mergedConfig, text);
                     } else {
-                        all.set(key, text);
+                        mergedConfig.set(key, text);
                     }
                 });
-        return all;
+        return mergedConfig;
     }
 
     private static void setMembers(RawConfig config, String text) {
@@ -103,7 +110,7 @@ final class ConfigVariables {
     List<String> warnings(Set<String> names) {
         List<String> warnings = new ArrayList<>();
         for (String name : names.stream().sorted().toList()) {
-            List<String> similar =
+            List<String> similarNames =
                     KEYS.stream()
                             .filter(
                                     key ->
@@ -111,13 +118,13 @@ final class ConfigVariables {
                                                     nameOf(key.replaceFirst("([.-]).*", "$1"))))
                             .map(ConfigVariables::nameOf)
                             .toList();
-            if (!similar.isEmpty()
-                    && !similar.contains(name)
+            if (!similarNames.isEmpty()
+                    && !similarNames.contains(name)
                     && !isUsedByFile(name)
                     && !SERVICE_LINK.matcher(name).matches()) {
                 warnings.add(
                         "the variable %s matches no configuration key and is ignored: did you mean %s?"
-                                .formatted(name, String.join(" or ", similar)));
+                                .formatted(name, String.join(" or ", similarNames)));
             }
         }
         return warnings;

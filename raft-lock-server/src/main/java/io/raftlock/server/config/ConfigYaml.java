@@ -22,6 +22,8 @@ final class ConfigYaml {
     private final KeyLocations locations;
 
     /**
+     * Reads the file, and records the line of each key.
+     *
      * @throws ConfigException if the file cannot be read
      */
     ConfigYaml(Path file) {
@@ -33,44 +35,44 @@ final class ConfigYaml {
     /**
      * Returns the keys of the file.
      *
-     * @throws ConfigException if it has none, an unknown one, or is malformed
+     * @throws ConfigException if the file has no keys, has an unknown key, or is malformed
      */
     RawConfig keys() {
         if (text.lines().allMatch(line -> line.isBlank() || line.strip().startsWith("#"))) {
-            throw empty();
+            throw emptyFileError();
         }
         try {
-            RawConfig found = parse(text);
+            RawConfig config = parse(text);
             requireValues(locations);
-            return found;
-        } catch (ConfigException wrong) {
-            throw locate(wrong);
+            return config;
+        } catch (ConfigException error) {
+            throw locate(error);
         }
     }
 
     /**
-     * Returns a line for each value that is not read as it is written. It omits the value, which
-     * may be a secret.
+     * Returns a warning for each unquoted value whose beginning YAML parses as an alias, anchor or
+     * tag. The warning omits the value, which may be a secret.
      */
     List<String> misreadValues() {
         return locations.indicators().entrySet().stream()
-                .map(found -> misread(found.getKey(), found.getValue()))
+                .map(entry -> misreadWarning(entry.getKey(), entry.getValue()))
                 .toList();
     }
 
-    private String misread(String key, char indicator) {
-        String lost =
+    private String misreadWarning(String key, char indicator) {
+        String droppedPart =
                 indicator == '*'
                         ? "its leading *"
                         : "its first word, which starts with " + indicator;
         return ("%s:%d: %s: YAML reads this unquoted value without %s: put the value in quotes,"
                         + " or remove that part to keep the value that is in use")
-                .formatted(file, locations.lineOf(key), key, lost);
+                .formatted(file, locations.lineOf(key), key, droppedPart);
     }
 
-    /** Returns the error with this file, and the line of its key. */
-    ConfigException locate(ConfigException wrong) {
-        return wrong.key().isEmpty() ? wrong : wrong.in(file, locations.lineOf(wrong.key()));
+    /** Returns the error annotated with this file and the line of the offending key. */
+    ConfigException locate(ConfigException error) {
+        return error.key().isEmpty() ? error : error.in(file, locations.lineOf(error.key()));
     }
 
     private static void requireValues(KeyLocations locations) {
@@ -85,13 +87,13 @@ final class ConfigYaml {
     private RawConfig parse(String yaml) {
         try {
             return parseStrictly(yaml);
-        } catch (ConfigException wrong) {
+        } catch (ConfigException error) {
             throw MissingSpace.in(yaml)
                     .map(
                             missing ->
                                     ConfigException.of(
-                                            file, missing.line(), missing.problem(), wrong))
-                    .orElse(wrong);
+                                            file, missing.line(), missing.problem(), error))
+                    .orElse(error);
         }
     }
 
@@ -99,14 +101,14 @@ final class ConfigYaml {
         try (JsonParser parser = YAML.createParser(yaml)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw parser.hasCurrentToken() && YamlReader.isEmpty(parser)
-                        ? empty()
+                        ? emptyFileError()
                         : ConfigException.of(
                                 file,
                                 parser.currentTokenLocation().getLineNr(),
                                 "expected nested keys",
                                 null);
             }
-            RawConfig found = YamlReader.read(parser);
+            RawConfig config = YamlReader.read(parser);
             if (parser.nextToken() != null) {
                 throw ConfigException.of(
                         file,
@@ -114,7 +116,7 @@ final class ConfigYaml {
                         "found a second document, expected one",
                         null);
             }
-            return found;
+            return config;
         } catch (JsonProcessingException malformed) {
             String problem = String.valueOf(malformed.getOriginalMessage());
             if (problem.matches("(?s)while scanning (an alias|an anchor|a tag).*")) {
@@ -126,13 +128,13 @@ final class ConfigYaml {
         }
     }
 
-    private ConfigException empty() {
+    private ConfigException emptyFileError() {
         return ConfigException.of(
                 file, "has no keys, expected at least node-id, data-dir and members", null);
     }
 
-    private static int lineOf(JsonProcessingException wrong) {
-        JsonLocation location = wrong.getLocation();
+    private static int lineOf(JsonProcessingException error) {
+        JsonLocation location = error.getLocation();
         return location == null ? 0 : Math.max(0, location.getLineNr());
     }
 }

@@ -21,7 +21,9 @@ public record HostPort(String host, int port) {
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "[::]", "[0:0:0:0:0:0:0:0]");
 
     /**
-     * @throws IllegalArgumentException if the host has no valid form or the port is out of range
+     * Validates the address, and converts the host to lower case.
+     *
+     * @throws IllegalArgumentException if the host is malformed or the port is out of range
      */
     public HostPort {
         host = parseHost(host);

@@ -18,12 +18,15 @@ import java.util.regex.Pattern;
 final class KeyLocations {
     private static final Pattern NULL = Pattern.compile("~|null|Null|NULL");
 
-    /** Starts an alias, an anchor or a tag, other than a standard tag such as {@code !!str}. */
+    /**
+     * Matches the start of an alias, an anchor or a tag, other than a standard tag such as {@code
+     * !!str}.
+     */
     private static final Pattern INDICATOR = Pattern.compile("[*&]|!(?!!(str|int|bool)\\s)");
 
     private final Map<String, Character> indicators = new LinkedHashMap<>();
     private final Map<String, Integer> lines = new HashMap<>();
-    private final List<String> nulls = new ArrayList<>();
+    private final List<String> nullKeys = new ArrayList<>();
 
     private KeyLocations() {}
 
@@ -36,9 +39,9 @@ final class KeyLocations {
                 JsonLocation start = parser.currentTokenLocation();
                 locations.lines.putIfAbsent(key, start.getLineNr());
                 int at = yaml.offsetByCodePoints(0, (int) start.getCharOffset());
-                // An empty value is a null too, but is not written out.
+                // YAML also parses an empty value as null; record only explicit nulls.
                 if (token == JsonToken.VALUE_NULL && startsWith(NULL, yaml, at)) {
-                    locations.nulls.add(key);
+                    locations.nullKeys.add(key);
                 }
                 if (token.isScalarValue() && startsWith(INDICATOR, yaml, at)) {
                     locations.indicators.put(key, yaml.charAt(at));
@@ -55,16 +58,16 @@ final class KeyLocations {
     }
 
     /**
-     * Returns the keys whose value starts with a character that YAML takes for syntax, with that
-     * character.
+     * Maps each key whose value starts with a YAML indicator ({@code *}, {@code &} or {@code !}) to
+     * the indicator.
      */
     Map<String, Character> indicators() {
         return Collections.unmodifiableMap(indicators);
     }
 
-    /** Returns the keys whose value is a null that is written out. */
+    /** Returns the keys whose value is an explicit null, such as {@code null} or {@code ~}. */
     List<String> nulls() {
-        return List.copyOf(nulls);
+        return List.copyOf(nullKeys);
     }
 
     /** Converts {@code /members/0/id} to {@code members[0].id}. */
@@ -72,7 +75,7 @@ final class KeyLocations {
         return pointer.replaceAll("/([0-9]+)", "[$1]").replaceFirst("^/", "").replace('/', '.');
     }
 
-    /** Returns the line of the key, or else of the nearest level above it, or else 0. */
+    /** Returns the line of the key, or else of its nearest ancestor, or else 0. */
     int lineOf(String key) {
         for (String at = key; !at.isEmpty(); at = parentOf(at)) {
             Integer line = lines.get(at);

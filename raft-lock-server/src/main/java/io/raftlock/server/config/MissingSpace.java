@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A key without a space after its colon. YAML does not take that for a key, and reports some other
- * error, lines later.
+ * A key without a space after its colon. YAML does not recognize such a key, and reports a
+ * misleading error on a later line.
  */
 record MissingSpace(int line, String key, String value) {
     private static final String KEYS =
@@ -20,14 +20,15 @@ record MissingSpace(int line, String key, String value) {
     private static final Pattern FORM =
             Pattern.compile("(?:[\\p{Z}\\t-]*|[^#]*[{,]\\s*)(" + KEYS + "):([^\\s,}][^,}]*).*");
 
-    /** Finds the first one in a text that is not a valid configuration. */
+    /** Finds the first missing space in a configuration that failed to parse. */
     static Optional<MissingSpace> in(String yaml) {
         List<String> lines = yaml.lines().toList();
         for (int at = 0; at < lines.size(); at++) {
-            Matcher found = FORM.matcher(lines.get(at));
-            if (found.matches()) {
+            Matcher matcher = FORM.matcher(lines.get(at));
+            if (matcher.matches()) {
                 return Optional.of(
-                        new MissingSpace(at + 1, found.group(1), ValueText.strip(found.group(2))));
+                        new MissingSpace(
+                                at + 1, matcher.group(1), ValueText.strip(matcher.group(2))));
             }
         }
         return Optional.empty();

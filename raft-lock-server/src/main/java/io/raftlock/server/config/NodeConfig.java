@@ -38,10 +38,13 @@ public final class NodeConfig {
         return server;
     }
 
-    /** Returns the heap that the state may use, or the given number if no limit is set. */
-    public long stateBytesOr(long otherwise) {
+    /**
+     * Returns how many bytes of heap the replicated state may use, or {@code defaultBytes} if no
+     * limit is set.
+     */
+    public long stateBytesOr(long defaultBytes) {
         int stateMib = get(ConfigKeys.STATE_MIB);
-        return stateMib == 0 ? otherwise : (long) stateMib << 20;
+        return stateMib == 0 ? defaultBytes : (long) stateMib << 20;
     }
 
     /** Whether the node may take part in bootstrapping a new cluster when it has no data. */
@@ -50,14 +53,17 @@ public final class NodeConfig {
     }
 
     /**
-     * Whether a certificate needs the usage {@code serverAuth} to be accepted as a node
-     * certificate.
+     * Whether a certificate needs the extended key usage {@code serverAuth} to be accepted as a
+     * node certificate.
      */
     public boolean requiresExtendedKeyUsage() {
         return get(ConfigKeys.EXTENDED_KEY_USAGE);
     }
 
-    /** Returns the log format above which only an operator may raise the cluster. */
+    /**
+     * Returns the highest log format that the cluster adopts automatically. Only an operator may
+     * raise the format further.
+     */
     public int formatLimit() {
         return get(ConfigKeys.HOLD_FORMAT);
     }
@@ -79,35 +85,38 @@ public final class NodeConfig {
     /** Returns where Redis clients reach this node; empty if it has no Redis port. */
     public Optional<HostPort> advertisedRedisAddress() {
         return redis().address()
-                .map(bound -> get(ConfigKeys.REDIS_ADVERTISED_ADDRESS).orElse(reachable(bound)));
+                .map(
+                        bindAddress ->
+                                get(ConfigKeys.REDIS_ADVERTISED_ADDRESS)
+                                        .orElse(toReachableAddress(bindAddress)));
     }
 
-    private HostPort reachable(HostPort bound) {
-        return bound.isWildcard()
-                ? new HostPort(server.self().client().host(), bound.port())
-                : bound;
+    private HostPort toReachableAddress(HostPort bindAddress) {
+        return bindAddress.isWildcard()
+                ? new HostPort(server.self().client().host(), bindAddress.port())
+                : bindAddress;
     }
 
-    /** Like {@link ServerConfig#needsProtection}, with the Redis port. */
+    /** Like {@link ServerConfig#needsProtection}, but also considers the Redis port. */
     public boolean needsProtection() {
         return server.needsProtection()
                 || (!server.insecure()
                         && redis().address().filter(address -> !address.isLoopback()).isPresent());
     }
 
-    /** Like {@link ServerConfig#exposure}, with the Redis port. */
+    /** Like {@link ServerConfig#exposure}, but also considers the Redis port. */
     public Optional<String> exposure() {
-        return needsProtection() ? server.unencrypted() : Optional.empty();
+        return needsProtection() ? server.plaintextWarning() : Optional.empty();
     }
 
     /**
-     * Returns {@link #server} for a caller that will not look at the rest.
+     * Returns {@link #server} for a caller that ignores the other settings.
      *
-     * @throws ConfigException if a setting would be ignored that way
+     * @throws ConfigException if any of the other settings differs from its default
      */
-    ServerConfig serverAlone() {
+    ServerConfig toServerConfig() {
         for (ConfigKey<?> key : ConfigKeys.settings()) {
-            if (!hasDefault(key)) {
+            if (!hasDefaultValue(key)) {
                 throw new ConfigException(
                         key.name(),
                         "is set, but a ServerConfig cannot carry it: read the configuration as a"
@@ -117,7 +126,7 @@ public final class NodeConfig {
         return server;
     }
 
-    private boolean hasDefault(ConfigKey<?> key) {
+    private boolean hasDefaultValue(ConfigKey<?> key) {
         // An explicit redis.max-ttl also sets the restore grace period, which must not be dropped.
         return key.name().equals(ConfigKeys.REDIS_MAX_TTL.name())
                 ? redisRestoreGrace().equals(DEFAULT_REDIS_GRACE)

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * ConfigException} that names the key of an invalid value.
  *
  * @param cluster name of the cluster, the same on all nodes
- * @param dataDir as an absolute path
+ * @param dataDir the data directory, as an absolute path
  * @param raftAddress where this node listens for the other members
  * @param clientAddress where this node listens for clients
  * @param adminAddress where this node serves health and metrics over HTTP, if at all
@@ -48,7 +48,7 @@ public record ServerConfig(
         boolean insecure) {
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
-    /** Group names that the engine accepts. */
+    /** Matches valid cluster names, which the Raft engine must accept as group names. */
     private static final Pattern CLUSTER = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
 
     public ServerConfig {
@@ -74,9 +74,9 @@ public record ServerConfig(
                     "found %s, which is also the raft address: give each its own port"
                             .formatted(clientAddress));
         }
-        Set<HostPort> taken = new HashSet<>(List.of(raftAddress, clientAddress));
-        adminAddress.ifPresent(address -> requireOwnPort("admin-address", address, taken));
-        apiAddress.ifPresent(address -> requireOwnPort("api-address", address, taken));
+        Set<HostPort> usedAddresses = new HashSet<>(List.of(raftAddress, clientAddress));
+        adminAddress.ifPresent(address -> requireOwnPort("admin-address", address, usedAddresses));
+        apiAddress.ifPresent(address -> requireOwnPort("api-address", address, usedAddresses));
         dataDir = dataDir.toAbsolutePath().normalize();
     }
 
@@ -118,14 +118,16 @@ public record ServerConfig(
         /**
          * Creates a member from an operator's input.
          *
-         * @throws IllegalArgumentException if the id or an address is not valid
+         * @throws IllegalArgumentException if an address is malformed
+         * @throws ConfigException if the id is invalid, an address is a wildcard, or the two
+         *     addresses are equal
          */
         public static Member parse(String id, String raft, String client) {
             requireId("id", id);
             Member member = new Member(id, HostPort.parse(raft), HostPort.parse(client));
-            Set<HostPort> taken = new HashSet<>();
-            requireOwnAddress("raft", member.raft(), taken);
-            requireOwnAddress("client", member.client(), taken);
+            Set<HostPort> usedAddresses = new HashSet<>();
+            requireUniqueConnectableAddress("raft", member.raft(), usedAddresses);
+            requireUniqueConnectableAddress("client", member.client(), usedAddresses);
             return member;
         }
 
@@ -173,7 +175,8 @@ public record ServerConfig(
      * When a node takes snapshots, which shorten its log.
      *
      * @param interval how often a snapshot is considered, in whole seconds
-     * @param margin how many entries must have been applied since the last one
+     * @param margin how many entries must have been applied since the last snapshot before another
+     *     is taken
      */
     public record Snapshots(Duration interval, int margin) {
         public Snapshots {
@@ -204,7 +207,7 @@ public record ServerConfig(
         return memberOf(nodeId, members);
     }
 
-    /** Whether other machines can reach this node, and it is not deliberately open to them. */
+    /** Whether other machines can reach this node, and {@link #insecure} is not set. */
     public boolean needsProtection() {
         return !insecure
                 && Stream.of(
@@ -221,10 +224,10 @@ public record ServerConfig(
      * only the local machine can reach the node, or if the exposure is deliberate.
      */
     public Optional<String> exposure() {
-        return needsProtection() ? unencrypted() : Optional.empty();
+        return needsProtection() ? plaintextWarning() : Optional.empty();
     }
 
-    Optional<String> unencrypted() {
+    Optional<String> plaintextWarning() {
         return tls.isEmpty()
                 ? Optional.of("accepts connections from other machines without TLS")
                 : tls.filter(each -> each.mode() == Tls.Mode.OPTIONAL)
@@ -269,21 +272,21 @@ public record ServerConfig(
                         "found \"%s\" a second time, expected each member to have a unique id"
                                 .formatted(member.id()));
             }
-            requireOwnAddress(key + ".raft", member.raft(), addresses);
-            requireOwnAddress(key + ".client", member.client(), addresses);
+            requireUniqueConnectableAddress(key + ".raft", member.raft(), addresses);
+            requireUniqueConnectableAddress(key + ".client", member.client(), addresses);
         }
     }
 
-    /** Checks the address of a further port. */
+    /** Checks that an additional listen address differs from those in this configuration. */
     void requireOwnPort(String key, HostPort address) {
-        Set<HostPort> taken = new HashSet<>(List.of(raftAddress, clientAddress));
-        adminAddress.ifPresent(taken::add);
-        apiAddress.ifPresent(taken::add);
-        requireOwnPort(key, address, taken);
+        Set<HostPort> usedAddresses = new HashSet<>(List.of(raftAddress, clientAddress));
+        adminAddress.ifPresent(usedAddresses::add);
+        apiAddress.ifPresent(usedAddresses::add);
+        requireOwnPort(key, address, usedAddresses);
     }
 
-    private static void requireOwnPort(String key, HostPort address, Set<HostPort> taken) {
-        if (!taken.add(address)) {
+    private static void requireOwnPort(String key, HostPort address, Set<HostPort> usedAddresses) {
+        if (!usedAddresses.add(address)) {
             throw new ConfigException(
                     key,
                     "found %s, which this node already uses: give it its own port"
@@ -291,7 +294,8 @@ public record ServerConfig(
         }
     }
 
-    private static void requireOwnAddress(String key, HostPort address, Set<HostPort> taken) {
+    private static void requireUniqueConnectableAddress(
+            String key, HostPort address, Set<HostPort> usedAddresses) {
         if (address.isWildcard()) {
             throw new ConfigException(
                     key,
@@ -301,7 +305,7 @@ public record ServerConfig(
                                     address,
                                     key.endsWith("raft") ? "raft-address" : "client-address"));
         }
-        if (!taken.add(address)) {
+        if (!usedAddresses.add(address)) {
             throw new ConfigException(
                     key,
                     "found %s a second time, expected each address to be used once"

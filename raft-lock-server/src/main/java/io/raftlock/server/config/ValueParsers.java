@@ -5,7 +5,9 @@ import io.raftlock.server.config.ServerConfig.Tls;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** Parsers for configuration values. Each rejects a text with an IllegalArgumentException. */
+/**
+ * Parsers for configuration values. Each throws {@link IllegalArgumentException} for invalid text.
+ */
 final class ValueParsers {
     private static final Pattern INVISIBLE = Pattern.compile("^ | $|[\\p{C}\\p{Z}&&[^ ]]");
 
@@ -36,7 +38,7 @@ final class ValueParsers {
                             .formatted(PrintableText.quoted(text)));
         }
         if (text.startsWith("~")) {
-            // Only a shell expands it: the data would go into a directory named ~.
+            // Only a shell expands a tilde: the data would go into a directory named ~.
             throw new IllegalArgumentException(
                     "found \"%s\", expected a path without ~, such as /home/me/data"
                             .formatted(text));

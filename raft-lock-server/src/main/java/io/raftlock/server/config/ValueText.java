@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 final class ValueText {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Za-z_][A-Za-z0-9_]*)}");
 
-    /** What looks like a variable, but is not in the form that is expanded. */
-    private static final Pattern WRONG_VARIABLE = Pattern.compile("\\$(\\{[^}]*}?|[A-Za-z_]\\w*)");
+    /** Matches variable references in an unsupported form, such as {@code $NAME}. */
+    private static final Pattern MALFORMED_VARIABLE =
+            Pattern.compile("\\$(\\{[^}]*}?|[A-Za-z_]\\w*)");
 
     private static final String BLANK = "[\\p{Z}\\p{C}]";
     private static final Pattern BLANKS_AROUND = Pattern.compile("^" + BLANK + "+|" + BLANK + "+$");
@@ -27,6 +28,8 @@ final class ValueText {
     private final UnaryOperator<@Nullable String> environment;
 
     /**
+     * Creates an expander for the given environment.
+     *
      * @param environment returns the value of a variable, or null if it is not set
      */
     ValueText(UnaryOperator<@Nullable String> environment) {
@@ -36,21 +39,23 @@ final class ValueText {
     /**
      * Replaces variables by their values.
      *
-     * @throws IllegalArgumentException if one is not set, or the text is an obvious mistake
+     * @throws IllegalArgumentException if a variable is unset or malformed, or the text starts or
+     *     ends with a typographic quote
      */
-    String expand(String found) {
-        if (TYPESET_QUOTE.matcher(strip(found)).matches()) {
+    String expand(String text) {
+        if (TYPESET_QUOTE.matcher(strip(text)).matches()) {
             throw new IllegalArgumentException(
                     "found %s, expected straight double quotes (\") or none"
-                            .formatted(strip(found)));
+                            .formatted(strip(text)));
         }
-        Matcher wrong = WRONG_VARIABLE.matcher(VARIABLE.matcher(found).replaceAll(""));
-        if (wrong.find()) {
+        Matcher malformedVariable =
+                MALFORMED_VARIABLE.matcher(VARIABLE.matcher(text).replaceAll(""));
+        if (malformedVariable.find()) {
             throw new IllegalArgumentException(
                     "found %s, expected an environment variable as in ${NAME}"
-                            .formatted(wrong.group()));
+                            .formatted(malformedVariable.group()));
         }
-        return VARIABLE.matcher(found)
+        return VARIABLE.matcher(text)
                 .replaceAll(variable -> Matcher.quoteReplacement(valueOf(variable)));
     }
 
@@ -64,7 +69,7 @@ final class ValueText {
         return value;
     }
 
-    /** Splits a list that is given as one text, with commas or blanks. */
+    /** Splits a list whose items are separated by commas or whitespace. */
     static List<String> items(String text) {
         return List.of(text.strip().split("[,\\s]+", 0));
     }

@@ -24,7 +24,7 @@ final class YamlReader {
     /** Reads the mapping that starts at the parser's current token. */
     static RawConfig read(JsonParser parser) throws IOException {
         YamlReader reader = new YamlReader(parser);
-        reader.section("");
+        reader.readSection("");
         return reader.config;
     }
 
@@ -32,9 +32,9 @@ final class YamlReader {
         return parser.hasToken(JsonToken.VALUE_NULL) || parser.getText().isBlank();
     }
 
-    private void section(String prefix) throws IOException {
+    private void readSection(String prefix) throws IOException {
         List<String> fields =
-                declaredAfter(prefix).stream()
+                declaredSuffixes(prefix).stream()
                         .map(rest -> rest.replaceFirst("[.\\[].*", ""))
                         .distinct()
                         .sorted()
@@ -43,37 +43,37 @@ final class YamlReader {
             String field = parser.currentName();
             if (!fields.contains(field)) {
                 throw new ConfigException(
-                        prefix + field, "unknown key, " + expected(field, fields));
+                        prefix + field, "unknown key, " + unknownKeyHint(field, fields));
             }
             parser.nextToken();
-            value(prefix + field);
+            readValue(prefix + field);
         }
     }
 
-    private void value(String key) throws IOException {
-        if (!declaredAfter(key + "[]").isEmpty()) {
-            list(key);
-        } else if (declaredAfter(key + ".").isEmpty()) {
-            scalar(key);
+    private void readValue(String key) throws IOException {
+        if (!declaredSuffixes(key + "[]").isEmpty()) {
+            readList(key);
+        } else if (declaredSuffixes(key + ".").isEmpty()) {
+            readScalar(key);
         } else if (parser.hasToken(JsonToken.START_OBJECT)) {
             config.addSection(key);
-            section(key + ".");
+            readSection(key + ".");
         } else if (!isEmpty(parser)) {
             throw new ConfigException(key, "expected nested keys");
         }
     }
 
-    private void list(String key) throws IOException {
+    private void readList(String key) throws IOException {
         if (parser.hasToken(JsonToken.START_ARRAY)) {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
-                value(config.addEntry(key));
+                readValue(config.addEntry(key));
             }
         } else if (!isEmpty(parser)) {
             throw new ConfigException(key, "expected a list, each entry after a dash");
         }
     }
 
-    private void scalar(String key) throws IOException {
+    private void readScalar(String key) throws IOException {
         if (!parser.currentToken().isScalarValue()) {
             String hint =
                     ADDRESS_KEY.matcher(key).matches()
@@ -86,16 +86,16 @@ final class YamlReader {
     }
 
     /** Returns the rest of each declared name that starts with the prefix, ignoring indexes. */
-    private static List<String> declaredAfter(String prefix) {
-        String declared = prefix.replaceAll("\\[[0-9]+]", "[]");
+    private static List<String> declaredSuffixes(String prefix) {
+        String normalizedPrefix = prefix.replaceAll("\\[[0-9]+]", "[]");
         return ConfigKeys.names().stream()
-                .filter(name -> name.startsWith(declared))
-                .map(name -> name.substring(declared.length()))
+                .filter(name -> name.startsWith(normalizedPrefix))
+                .map(name -> name.substring(normalizedPrefix.length()))
                 .toList();
     }
 
-    private static String expected(String unknown, List<String> fields) {
-        String[] parts = unknown.split("\\.", 2);
+    private static String unknownKeyHint(String unknownKey, List<String> fields) {
+        String[] parts = unknownKey.split("\\.", 2);
         return parts.length == 2 && fields.contains(parts[0])
                 ? "expected nested keys: write \"%s: {%s: VALUE}\"".formatted(parts[0], parts[1])
                 : "expected one of " + String.join(", ", fields);
