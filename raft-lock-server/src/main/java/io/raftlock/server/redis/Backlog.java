@@ -9,7 +9,8 @@ final class Backlog {
     private static final int MAX_BYTES = 16 << 20;
 
     /**
-     * A connection may always use this much, so that a full backlog refuses only long pipelines.
+     * The bytes that a connection may use even if the node's backlog is full, so that only long
+     * pipelines are refused.
      */
     private static final int RESERVED_BYTES = 64 << 10;
 

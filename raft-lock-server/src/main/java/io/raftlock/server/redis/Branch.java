@@ -23,8 +23,12 @@ import java.util.Map;
 
 /**
  * One execution path through a command or script: what it assumes about the keys, and what it would
- * change. Methods named in the past tense describe the keys before any change. An undecided test is
- * assumed to be true, and another branch explores the opposite result.
+ * change. Methods named in the past tense describe the keys before any change. If the assumptions
+ * so far do not decide a test, this branch assumes that it is true, and another branch explores the
+ * opposite result.
+ *
+ * <p>An {@code int key} is an index into the keys of the {@link Plan}. Its lock name may be free,
+ * held as a Redis key, or in use as another kind of lock.
  */
 final class Branch {
     private static final long NO_KEY = -2;
@@ -37,15 +41,15 @@ final class Branch {
     private final @Nullable Change[] changes = new Change[KeyTransaction.MAX_KEYS];
 
     private final Map<String, Integer> keysByWord = new HashMap<>(2);
-    private Guard assumed;
+    private Guard assumptions;
 
-    Branch(PlanContext context, Guard assumed) {
+    Branch(PlanContext context, Guard assumptions) {
         this.context = context;
-        this.assumed = assumed;
+        this.assumptions = assumptions;
     }
 
-    Guard assumed() {
-        return assumed;
+    Guard assumptions() {
+        return assumptions;
     }
 
     /** Returns the initial assumptions of the branches that fork from this one. */
@@ -54,13 +58,13 @@ final class Branch {
     }
 
     List<Change> changes() {
-        List<Change> made = new ArrayList<>(1);
+        List<Change> netChanges = new ArrayList<>(1);
         for (Change change : changes) {
             if (change != null) {
-                made.add(change);
+                netChanges.add(change);
             }
         }
-        return made;
+        return netChanges;
     }
 
     int key(String word) {
@@ -76,6 +80,7 @@ final class Branch {
         return context.names().database();
     }
 
+    /** Deducts evaluation steps from the budget that all branches share. */
     void spend(int steps) {
         context.spend(steps);
     }
@@ -116,13 +121,13 @@ final class Branch {
     }
 
     private boolean assume(Test test) {
-        Boolean known = context.impliedResult(test, assumed);
-        if (known != null) {
-            return known;
+        Boolean impliedResult = context.impliedResult(test, assumptions);
+        if (impliedResult != null) {
+            return impliedResult;
         }
         long bit = context.bitOf(test);
-        alternatives.add(new Guard(assumed.ifTrue(), assumed.ifFalse() | bit));
-        assumed = new Guard(assumed.ifTrue() | bit, assumed.ifFalse());
+        alternatives.add(new Guard(assumptions.ifTrue(), assumptions.ifFalse() | bit));
+        assumptions = new Guard(assumptions.ifTrue() | bit, assumptions.ifFalse());
         return true;
     }
 
@@ -138,11 +143,14 @@ final class Branch {
         return changes[key] == null ? wasKey(key) : exists(key);
     }
 
-    /** Whether the branch knows that the name is free, or whose key it is. */
+    /**
+     * Whether this branch has established that the name is free, or has identified the key's holder
+     * by its value or version.
+     */
     boolean knowsHolder(int key) {
         Change change = changes[key];
         return (change != null && (hasNewValue(change) || change.action() == Action.DELETE))
-                || context.identifiesHolder(key, assumed);
+                || context.identifiesHolder(key, assumptions);
     }
 
     /** Returns the result of GET. */
@@ -180,32 +188,32 @@ final class Branch {
                         : new Ttl(key, 0, unitMillis).of(change.millis()));
     }
 
-    /** Sets a name that is known to be free or a key. */
+    /** Sets a key's value and expiry. The name must be known to be free or a Redis key. */
     void set(int key, Bytes value, long millis) {
         changes[key] = new Change(key, existed(key) ? Action.REPLACE : Action.TAKE, value, millis);
     }
 
-    /** Deletes a name that is known to be a key. */
+    /** Deletes a key. The name must be known to be a Redis key. */
     void delete(int key) {
         changes[key] = existed(key) ? new Change(key, Action.DELETE, NO_VALUE, 0) : null;
     }
 
-    /** Sets the expiry of a name that is known to be a key. */
+    /** Sets a key's expiry. The name must be known to be a Redis key. */
     void expire(int key, long millis) {
-        Change before = changes[key];
+        Change earlierChange = changes[key];
         changes[key] =
-                before != null && hasNewValue(before)
-                        ? new Change(key, before.action(), before.value(), millis)
+                earlierChange != null && hasNewValue(earlierChange)
+                        ? new Change(key, earlierChange.action(), earlierChange.value(), millis)
                         : new Change(key, Action.EXPIRE, NO_VALUE, millis);
     }
 
     /** Extends a key's remaining time. */
     void prolong(int key, Ttl ttl) {
-        Change before = changes[key];
+        Change earlierChange = changes[key];
         if (ttl.key() != key
                 || ttl.unitMillis() != 1
                 || ttl.addedMillis() < 0
-                || (before != null && hasNewValue(before))) {
+                || (earlierChange != null && hasNewValue(earlierChange))) {
             throw new UnsupportedScript("uses a TTL other than by comparing it or adding to it");
         }
         changes[key] = new Change(key, Action.PROLONG, NO_VALUE, ttl.addedMillis());

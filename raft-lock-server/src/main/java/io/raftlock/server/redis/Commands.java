@@ -17,8 +17,8 @@ import java.util.function.Function;
 /** Parses one connection's commands into tasks, and holds the connection's settings. */
 final class Commands {
     /**
-     * The first version with IFEQ in SET and DELEX. Libraries choose commands based on the reported
-     * version.
+     * The Redis version reported to clients: the first with IFEQ in SET and DELEX. Libraries choose
+     * commands based on the reported version.
      */
     private static final String REDIS_VERSION = "8.4.0";
 
@@ -53,9 +53,10 @@ final class Commands {
 
     /** Notifies the listener of changes in a connection's state. */
     interface Events {
-        /** The leader has accepted the caller. */
+        /** Called when the leader first accepts this connection's caller. */
         void identified();
 
+        /** Called when the connection subscribes to a Sentinel channel. */
         void subscribed();
     }
 
@@ -65,13 +66,13 @@ final class Commands {
     private final Multi multi;
     private final Sentinel sentinel;
     private RedisCaller caller;
-    private int version = 2;
-    private Reply name = Reply.NIL;
+    private int respVersion = 2;
+    private Reply clientName = Reply.NIL;
     private KeyNames names = KeyNames.DEFAULT;
     private boolean hasQuit;
     private boolean isInputClosed;
     private boolean isIdentified;
-    private @Nullable QueuedAcquire acquire;
+    private @Nullable QueuedAcquire latestAcquire;
 
     Commands(Shared shared, long id, String host, Events events) {
         this.shared = shared;
@@ -84,7 +85,7 @@ final class Commands {
 
     /** Returns the version of RESP for replies. */
     int version() {
-        return version;
+        return respVersion;
     }
 
     String host() {
@@ -111,8 +112,8 @@ final class Commands {
      */
     void abandonWaits() {
         isInputClosed = true;
-        if (acquire != null) {
-            acquire.abandon();
+        if (latestAcquire != null) {
+            latestAcquire.abandon();
         }
     }
 
@@ -128,21 +129,21 @@ final class Commands {
         }
         return KeyCalls.isCommand(command)
                 ? transact(Plan.ofCommand(names, words))
-                : other(command, words);
+                : parseOtherCommand(command, words);
     }
 
-    private Task other(String command, List<String> words) {
+    private Task parseOtherCommand(String command, List<String> words) {
         return switch (command) {
             case "EVAL", "EVALSHA" -> transact(new Plan(names, shared.scripts().walk(words)));
             case "WATCH" -> watch(multi.watch(words, names));
-            case "UNWATCH" -> done(multi::reset);
-            case "MULTI" -> done(multi::begin);
+            case "UNWATCH" -> runAndReplyOk(multi::reset);
+            case "MULTI" -> runAndReplyOk(multi::begin);
             case "EXEC" -> exec();
             case "DISCARD" -> {
                 if (!multi.isOpen()) {
                     throw new Refusal("ERR DISCARD without MULTI");
                 }
-                yield done(multi::reset);
+                yield runAndReplyOk(multi::reset);
             }
             case "SENTINEL" -> sentinel.command(words);
             case "SUBSCRIBE" -> sentinel.subscribe(words, events::subscribed);
@@ -171,7 +172,7 @@ final class Commands {
         };
     }
 
-    private static Task done(Runnable change) {
+    private static Task runAndReplyOk(Runnable change) {
         change.run();
         return Task.done(Reply.OK);
     }
@@ -184,7 +185,7 @@ final class Commands {
                                 .readVersions(keys)
                                 .thenApply(
                                         versions -> {
-                                            accepted();
+                                            markIdentified();
                                             multi.watched(keys, versions);
                                             return Reply.OK;
                                         }));
@@ -213,12 +214,12 @@ final class Commands {
                                 .transact(transaction)
                                 .thenApply(
                                         result -> {
-                                            accepted();
+                                            markIdentified();
                                             return plan.reply(result);
                                         }));
     }
 
-    private void accepted() {
+    private void markIdentified() {
         if (!isIdentified) {
             isIdentified = true;
             events.identified();
@@ -241,24 +242,24 @@ final class Commands {
     private Task acquire(QueuedAcquire next) {
         return Task.alone(
                 () -> {
-                    acquire = next;
+                    latestAcquire = next;
                     if (isInputClosed) {
                         next.abandon();
                     }
-                    return next.run(caller, this::accepted);
+                    return next.run(caller, this::markIdentified);
                 });
     }
 
     private Task hello(List<String> words) {
-        String wanted = words.size() == 1 ? Integer.toString(version) : words.get(1);
-        if (!wanted.equals("2") && !wanted.equals("3")) {
+        String requestedVersion = words.size() == 1 ? Integer.toString(respVersion) : words.get(1);
+        if (!requestedVersion.equals("2") && !requestedVersion.equals("3")) {
             throw new Refusal("NOPROTO unsupported protocol version");
         }
         Login login = null;
         for (int at = 2; at < words.size(); at += 2) {
             String option = Words.upper(words.get(at));
             if (option.equals("AUTH") && at + 2 < words.size()) {
-                login = login(words.get(at + 1), words.get(at + 2));
+                login = parseLogin(words.get(at + 1), words.get(at + 2));
                 at++;
             } else if (option.equals("SETNAME") && at + 1 < words.size()) {
                 setName(words.get(at + 1));
@@ -273,16 +274,18 @@ final class Commands {
                         (credentials == null
                                         ? CompletableFuture.completedFuture(Reply.OK)
                                         : logIn(credentials))
-                                .thenApply(accepted -> greet(Integer.parseInt(wanted))));
+                                .thenApply(
+                                        accepted ->
+                                                completeHello(Integer.parseInt(requestedVersion))));
     }
 
-    private Reply greet(int newVersion) {
-        version = newVersion;
+    private Reply completeHello(int newVersion) {
+        respVersion = newVersion;
         return new Reply.Pairs(
                 List.of(
                         new Reply.Bulk("server"), new Reply.Bulk("redis"),
                         new Reply.Bulk("version"), new Reply.Bulk(REDIS_VERSION),
-                        new Reply.Bulk("proto"), new Reply.Int(version),
+                        new Reply.Bulk("proto"), new Reply.Int(respVersion),
                         new Reply.Bulk("id"), new Reply.Int(id),
                         new Reply.Bulk("mode"), new Reply.Bulk("standalone"),
                         new Reply.Bulk("role"), new Reply.Bulk("master"),
@@ -292,11 +295,12 @@ final class Commands {
     private Task auth(List<String> words) {
         Words.requireCount(words, 2, 3);
         Login login =
-                login(words.size() == 2 ? "default" : words.get(1), words.get(words.size() - 1));
+                parseLogin(
+                        words.size() == 2 ? "default" : words.get(1), words.get(words.size() - 1));
         return Task.alone(() -> logIn(login));
     }
 
-    private static Login login(String user, String secret) {
+    private static Login parseLogin(String user, String secret) {
         if (user.length() + secret.length() > ProtocolLimits.MAX_METADATA_BYTES / 2) {
             throw new Refusal("WRONGPASS the user or the secret is too long: check both");
         }
@@ -311,7 +315,7 @@ final class Commands {
                 .thenApply(
                         attached -> {
                             caller = next;
-                            accepted();
+                            markIdentified();
                             return Reply.OK;
                         });
     }
@@ -322,7 +326,7 @@ final class Commands {
      */
     private Task ping(List<String> words) {
         Words.requireCount(words, 1, 2);
-        if (sentinel.isSubscribed() && version == 2) {
+        if (sentinel.isSubscribed() && respVersion == 2) {
             Reply text = new Reply.Bulk(words.size() == 1 ? "" : words.get(1));
             return Task.done(new Reply.Array(List.of(new Reply.Bulk("pong"), text)));
         }
@@ -355,7 +359,7 @@ final class Commands {
                 setName(words.get(2));
                 yield Reply.OK;
             }
-            case "GETNAME" -> name;
+            case "GETNAME" -> clientName;
             case "ID" -> new Reply.Int(id);
             case "SETINFO" -> Reply.OK;
             default ->
@@ -366,7 +370,7 @@ final class Commands {
     }
 
     private void setName(String word) {
-        name = word.isEmpty() ? Reply.NIL : new Reply.Bulk(Words.of(Words.value(word)));
+        clientName = word.isEmpty() ? Reply.NIL : new Reply.Bulk(Words.of(Words.value(word)));
     }
 
     private CompletableFuture<Reply> quit() {

@@ -1,6 +1,9 @@
 package io.raftlock.server.redis;
 
-/** Closes a connection in place of a reply, which is what makes clients try the next Sentinel. */
+/**
+ * Signals that the connection must be closed without a reply, which makes clients try the next
+ * Sentinel.
+ */
 final class HangUp extends RuntimeException {
     private static final long serialVersionUID = 1;
 

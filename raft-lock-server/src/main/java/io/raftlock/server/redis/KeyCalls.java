@@ -33,7 +33,9 @@ final class KeyCalls {
 
     private static final long SECOND_MILLIS = 1_000;
 
-    /** Far above any limit, and far below an overflow. */
+    /**
+     * The largest time argument: far above any expiry limit, yet safe to convert to milliseconds.
+     */
     private static final long MAX_TIME = 1_000_000_000_000_000L;
 
     private final Branch branch;
@@ -107,18 +109,18 @@ final class KeyCalls {
         String condition = "";
         String expected = "";
         long millis = NO_EXPIRY;
-        for (int at = 3; at < arguments.size(); at++) {
-            String option = Words.upper(word(at));
-            boolean hasOperand = at + 1 < arguments.size();
+        for (int index = 3; index < arguments.size(); index++) {
+            String option = Words.upper(word(index));
+            boolean hasOperand = index + 1 < arguments.size();
             if ((option.equals("NX") || option.equals("XX")) && condition.isEmpty()) {
                 condition = option;
             } else if (option.equals("IFEQ") && condition.isEmpty() && hasOperand) {
                 condition = option;
-                expected = word(++at);
+                expected = word(++index);
             } else if ((option.equals("EX") || option.equals("PX"))
                     && millis == NO_EXPIRY
                     && hasOperand) {
-                millis = expiry(++at, option.equals("EX") ? SECOND_MILLIS : 1);
+                millis = expiry(++index, option.equals("EX") ? SECOND_MILLIS : 1);
             } else {
                 throw Refusal.byPolicy(
                         "SET takes one of NX, XX and IFEQ value, and one of EX seconds and PX milliseconds");
@@ -126,21 +128,24 @@ final class KeyCalls {
         }
         int key = key(1);
         Bytes value = Words.value(word(2));
-        boolean isMet =
+        boolean isConditionMet =
                 switch (condition) {
                     case "NX" -> !branch.exists(key);
                     case "XX" -> branch.isKey(key);
                     case "IFEQ" -> hasValue(key, expected);
                     default -> requireKnownHolder(key);
                 };
-        if (!isMet) {
+        if (!isConditionMet) {
             return false;
         }
         branch.set(key, value, millis);
         return ok();
     }
 
-    /** A script may set a key that it has found free, or whose value it has compared. */
+    /**
+     * Returns true if the script has found the key free or has compared its value, and otherwise
+     * refuses the write.
+     */
     private boolean requireKnownHolder(int key) {
         if (!branch.knowsHolder(key)) {
             throw unconditionalSet();
@@ -178,8 +183,8 @@ final class KeyCalls {
     private List<Integer> keysOfPairs() {
         requireCount(3, arguments.size() % 2 == 1 ? Integer.MAX_VALUE : 0);
         List<Integer> keys = new ArrayList<>();
-        for (int at = 1; at < arguments.size(); at += 2) {
-            keys.add(key(at));
+        for (int index = 1; index < arguments.size(); index += 2) {
+            keys.add(key(index));
         }
         return keys;
     }
@@ -205,7 +210,9 @@ final class KeyCalls {
         }
         int key = key(1);
         LuaValues.@Nullable Ttl ttl =
-                unitMillis == 1 && arguments.get(2) instanceof LuaValues.Ttl left ? left : null;
+                unitMillis == 1 && arguments.get(2) instanceof LuaValues.Ttl remainingTtl
+                        ? remainingTtl
+                        : null;
         long millis = ttl == null ? millis(2, unitMillis) : 0;
         if (!branch.isKey(key)) {
             return 0.0;
@@ -260,16 +267,16 @@ final class KeyCalls {
                 : value.equals(expected);
     }
 
-    private long expiry(int at, long unitMillis) {
-        long millis = millis(at, unitMillis);
+    private long expiry(int index, long unitMillis) {
+        long millis = millis(index, unitMillis);
         if (millis <= 0) {
             throw invalidExpiry();
         }
         return millis;
     }
 
-    private long millis(int at, long unitMillis) {
-        long time = Words.integer(word(at));
+    private long millis(int index, long unitMillis) {
+        long time = Words.integer(word(index));
         if (Math.abs(time) > MAX_TIME) {
             throw invalidExpiry();
         }
@@ -290,26 +297,26 @@ final class KeyCalls {
     private List<Integer> allKeys() {
         requireCount(2, Integer.MAX_VALUE);
         List<Integer> keys = new ArrayList<>();
-        for (int at = 1; at < arguments.size(); at++) {
-            keys.add(key(at));
+        for (int index = 1; index < arguments.size(); index++) {
+            keys.add(key(index));
         }
         return keys;
     }
 
-    private double countKeys(IntPredicate counts) {
+    private double countKeys(IntPredicate predicate) {
         int count = 0;
         for (int key : allKeys()) {
-            count += counts.test(key) ? 1 : 0;
+            count += predicate.test(key) ? 1 : 0;
         }
         return count;
     }
 
-    private int key(int at) {
-        return branch.key(word(at));
+    private int key(int index) {
+        return branch.key(word(index));
     }
 
-    private String word(int at) {
-        return LuaValues.text(arguments.get(at));
+    private String word(int index) {
+        return LuaValues.text(arguments.get(index));
     }
 
     private void requireCount(int min, int max) {

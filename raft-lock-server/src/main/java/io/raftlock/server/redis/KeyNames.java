@@ -7,7 +7,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** Maps the keys of a database to lock names. Keys on disk depend on it, so it must not change. */
+/**
+ * Maps the keys of a database to lock names. The mapping must not change, because stored keys
+ * depend on it.
+ */
 record KeyNames(int database) {
     static final KeyNames DEFAULT = new KeyNames(0);
 

@@ -35,7 +35,7 @@ final class LeaderSession {
      */
     record Route(GatewayNode node, GatewayPlatform platform, long ttlMillis) {}
 
-    /** The sender of the session's requests, which receives its events. */
+    /** Sends requests through the session and receives the session's events. */
     interface Owner {
         /** Called when the session is ready for requests. */
         void attached();
@@ -77,7 +77,7 @@ final class LeaderSession {
         return isAttached ? id : null;
     }
 
-    boolean is(SessionId other) {
+    boolean hasId(SessionId other) {
         return other.equals(id);
     }
 
@@ -112,21 +112,22 @@ final class LeaderSession {
                     link = null;
                     isAttached = false;
                 });
-        opened.onPush(this::received);
-        whenAnswered(opened, opened.welcome());
+        opened.onPush(this::onPush);
+        handleWhenAnswered(opened, opened.welcome());
     }
 
-    private void whenAnswered(Link source, CompletableFuture<Response> answer) {
-        CompletableFuture<Void> unused = answer.thenAccept(response -> answered(source, response));
+    private void handleWhenAnswered(Link source, CompletableFuture<Response> answer) {
+        CompletableFuture<Void> unused =
+                answer.thenAccept(response -> onResponse(source, response));
     }
 
-    private void answered(Link source, Response answer) {
+    private void onResponse(Link source, Response answer) {
         if (source != link) {
             return;
         }
         if (answer instanceof Response.Welcome) {
             ClientMetadata client = new ClientMetadata(CLIENT_NAME, caller.host(), 0);
-            whenAnswered(
+            handleWhenAnswered(
                     source,
                     source.ask(
                             id == null
@@ -134,26 +135,26 @@ final class LeaderSession {
                                     : new Request.Attach(id, secret)));
         } else if (answer instanceof Response.SessionOpened opened) {
             id = opened.session();
-            attached();
+            markAttached();
         } else if (answer instanceof Response.Attached) {
-            attached();
+            markAttached();
         } else if (answer instanceof Response.KeptAlive) {
             owner.received(answer);
         } else if (answer instanceof Response.Refused refused) {
-            refused(source, refused);
+            onRefused(source, refused);
         } else {
             problem = "";
             source.close();
         }
     }
 
-    private void attached() {
+    private void markAttached() {
         problem = "";
         isAttached = true;
         owner.attached();
     }
 
-    private void refused(Link source, Response.Refused refused) {
+    private void onRefused(Link source, Response.Refused refused) {
         if (refused.code() == ErrorCode.BUSY) {
             problem = refused.message();
             source.close();
@@ -171,7 +172,7 @@ final class LeaderSession {
         }
     }
 
-    private void received(Response push) {
+    private void onPush(Response push) {
         if (push instanceof Response.SessionEnded) {
             abandon();
         } else {
@@ -187,22 +188,22 @@ final class LeaderSession {
         return link.ask(request);
     }
 
-    /** Keeps the session alive, and asks for the status of these acquires. */
-    void keepAlive(List<Long> waiting) {
+    /** Keeps the session alive, and asks for the status of the given acquires. */
+    void keepAlive(List<Long> acquireNumbers) {
         if (link != null && id != null && isAttached) {
-            whenAnswered(link, link.ask(new Request.KeepAlive(id, waiting)));
+            handleWhenAnswered(link, link.ask(new Request.KeepAlive(id, acquireNumbers)));
         }
     }
 
     /** Closes the session if the leader is reachable, and otherwise lets it expire. */
     void abandon() {
-        SessionId ended = id;
-        SessionSecret endedSecret = secret;
+        SessionId oldId = id;
+        SessionSecret oldSecret = secret;
         id = null;
         secret = newSecret();
-        if (link != null && ended != null && isAttached) {
+        if (link != null && oldId != null && isAttached) {
             CompletableFuture<Response> unused =
-                    link.ask(new Request.CloseSession(ended, endedSecret));
+                    link.ask(new Request.CloseSession(oldId, oldSecret));
         }
         if (link != null) {
             link.close();

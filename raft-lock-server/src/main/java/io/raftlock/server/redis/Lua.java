@@ -8,7 +8,7 @@ final class Lua {
 
     sealed interface Expression {}
 
-    /** One of the {@link LuaValues}. */
+    /** A literal, whose value has one of the types described in {@link LuaValues}. */
     record Constant(Object value) implements Expression {}
 
     record Name(String name) implements Expression {}

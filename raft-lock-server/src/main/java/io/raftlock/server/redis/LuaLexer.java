@@ -31,9 +31,9 @@ final class LuaLexer {
                     "true",
                     "until",
                     "while");
-    private static final Set<String> PAIRS = Set.of("==", "~=", "<=", ">=", "..");
-    private static final String ESCAPES = "abfnrtv";
-    private static final String ESCAPED = "\007\b\f\n\r\t\013";
+    private static final Set<String> TWO_CHAR_OPERATORS = Set.of("==", "~=", "<=", ">=", "..");
+    private static final String ESCAPE_LETTERS = "abfnrtv";
+    private static final String ESCAPE_VALUES = "\007\b\f\n\r\t\013";
 
     enum Kind {
         NAME,
@@ -47,7 +47,7 @@ final class LuaLexer {
     record Token(Kind kind, String text) {}
 
     private final String source;
-    private int at;
+    private int position;
 
     private LuaLexer(String source) {
         this.source = source;
@@ -69,12 +69,12 @@ final class LuaLexer {
 
     /** Skips white space and comments, and returns whether a token follows. */
     private boolean skipBlanks() {
-        while (at < source.length()) {
-            if (source.startsWith("--", at)) {
-                at += 2;
+        while (position < source.length()) {
+            if (source.startsWith("--", position)) {
+                position += 2;
                 skipComment();
             } else if (" \t\r\n\f\013".indexOf(peek(0)) >= 0) {
-                at++;
+                position++;
             } else {
                 return true;
             }
@@ -87,77 +87,80 @@ final class LuaLexer {
             String unused = longString();
             return;
         }
-        while (at < source.length() && peek(0) != '\n' && peek(0) != '\r') {
-            at++;
+        while (position < source.length() && peek(0) != '\n' && peek(0) != '\r') {
+            position++;
         }
     }
 
     private Token next() {
         char first = peek(0);
-        int start = at;
+        int start = position;
         if (isDigit(first) || (first == '.' && isDigit(peek(1)))) {
             return new Token(Kind.NUMBER, number());
         }
         if (isLetter(first)) {
             while (isLetter(peek(0)) || isDigit(peek(0))) {
-                at++;
+                position++;
             }
-            String word = source.substring(start, at);
+            String word = source.substring(start, position);
             return new Token(KEYWORDS.contains(word) ? Kind.SYMBOL : Kind.NAME, word);
         }
         if (first == '"' || first == '\'') {
-            return new Token(Kind.STRING, quoted(first));
+            return new Token(Kind.STRING, quotedString(first));
         }
         if (bracketLevel() >= 0) {
             return new Token(Kind.STRING, longString());
         }
-        at += PAIRS.contains("" + first + peek(1)) ? 2 : 1;
-        return new Token(Kind.SYMBOL, source.substring(start, at));
+        position += TWO_CHAR_OPERATORS.contains("" + first + peek(1)) ? 2 : 1;
+        return new Token(Kind.SYMBOL, source.substring(start, position));
     }
 
     private String number() {
-        int start = at;
+        int start = position;
         while (isDigit(peek(0)) || peek(0) == '.') {
-            at++;
+            position++;
         }
         if (peek(0) == 'e' || peek(0) == 'E') {
-            at += peek(1) == '+' || peek(1) == '-' ? 2 : 1;
+            position += peek(1) == '+' || peek(1) == '-' ? 2 : 1;
         }
         while (isLetter(peek(0)) || isDigit(peek(0))) {
-            at++;
+            position++;
         }
-        return source.substring(start, at);
+        return source.substring(start, position);
     }
 
-    private String quoted(char quote) {
+    private String quotedString(char quote) {
         StringBuilder text = new StringBuilder();
-        at++;
+        position++;
         while (peek(0) != quote) {
-            if (at >= source.length() || peek(0) == '\n' || peek(0) == '\r') {
+            if (position >= source.length() || peek(0) == '\n' || peek(0) == '\r') {
                 throw new UnsupportedScript("has an unterminated string");
             }
-            char next = source.charAt(at++);
+            char next = source.charAt(position++);
             text.append(next == '\\' ? escape() : next);
         }
-        at++;
+        position++;
         return text.toString();
     }
 
     private char escape() {
         char first = peek(0);
-        if (ESCAPES.indexOf(first) >= 0) {
-            at++;
-            return ESCAPED.charAt(ESCAPES.indexOf(first));
+        if (ESCAPE_LETTERS.indexOf(first) >= 0) {
+            position++;
+            return ESCAPE_VALUES.charAt(ESCAPE_LETTERS.indexOf(first));
         }
         if (first == '\\' || first == '"' || first == '\'') {
-            at++;
+            position++;
             return first;
         }
-        int start = at;
-        while (isDigit(peek(0)) && at < start + 3) {
-            at++;
+        int start = position;
+        while (isDigit(peek(0)) && position < start + 3) {
+            position++;
         }
-        int code = at == start ? Integer.MAX_VALUE : Integer.parseInt(source, start, at, 10);
+        int code =
+                position == start
+                        ? Integer.MAX_VALUE
+                        : Integer.parseInt(source, start, position, 10);
         if (code > 0xFF) {
             throw new UnsupportedScript("has an unknown escape in a string");
         }
@@ -176,18 +179,18 @@ final class LuaLexer {
     private String longString() {
         int level = bracketLevel();
         String closing = "]" + "=".repeat(level) + "]";
-        int start = at + closing.length();
+        int start = position + closing.length();
         int end = source.indexOf(closing, start);
         if (end < 0) {
             throw new UnsupportedScript("has an unterminated long string or comment");
         }
-        at = end + closing.length();
+        position = end + closing.length();
         String text = source.substring(start, end).replaceAll("\r\n|\n\r|\r", "\n");
         return text.startsWith("\n") ? text.substring(1) : text;
     }
 
-    private char peek(int ahead) {
-        return at + ahead < source.length() ? source.charAt(at + ahead) : '\0';
+    private char peek(int offset) {
+        return position + offset < source.length() ? source.charAt(position + offset) : '\0';
     }
 
     private static boolean isDigit(char c) {

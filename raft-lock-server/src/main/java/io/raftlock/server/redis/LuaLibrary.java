@@ -80,6 +80,7 @@ final class LuaLibrary {
         return arguments.get(0);
     }
 
+    /** Returns the value as the text of a status or error reply, refusing all but a plain line. */
     static String line(Object value) {
         if (value instanceof String text && text.matches("[^-\0\r\n][^\0\r\n]*")) {
             return text;
@@ -144,8 +145,8 @@ final class LuaLibrary {
         return first > end ? "" : text.substring((int) first - 1, end);
     }
 
-    private static UnsupportedScript wrongArguments(String function, String supported) {
+    private static UnsupportedScript wrongArguments(String function, String expectedArguments) {
         return new UnsupportedScript(
-                "calls %s with something other than %s".formatted(function, supported));
+                "calls %s with something other than %s".formatted(function, expectedArguments));
     }
 }

@@ -4,7 +4,10 @@ import io.raftlock.server.redis.LuaValues.Prefix;
 import io.raftlock.server.redis.LuaValues.Stored;
 import io.raftlock.server.redis.LuaValues.Ttl;
 
-/** Lua's operators. Where a result depends on the cluster, they ask the {@link Branch}. */
+/**
+ * Evaluates Lua's operators. A result that depends on the state of a key is decided by the {@link
+ * Branch}.
+ */
 final class LuaOperators {
     private static final int MAX_STRING_BYTES = 1_024;
 
@@ -48,15 +51,15 @@ final class LuaOperators {
             case ">" -> isLess(right, left);
             case "<=" -> !isLess(right, left);
             case ">=" -> !isLess(left, right);
-            case ".." -> concat(LuaValues.text(left) + LuaValues.text(right));
+            case ".." -> requireAllowedLength(LuaValues.text(left) + LuaValues.text(right));
             case "+" -> right instanceof Ttl ? add(right, left, 1) : add(left, right, 1);
             case "-" -> add(left, right, -1);
-            case "*" -> finite(LuaValues.number(left) * LuaValues.number(right));
-            default -> finite(LuaValues.number(left) / LuaValues.number(right));
+            case "*" -> requireFinite(LuaValues.number(left) * LuaValues.number(right));
+            default -> requireFinite(LuaValues.number(left) / LuaValues.number(right));
         };
     }
 
-    private static String concat(String text) {
+    private static String requireAllowedLength(String text) {
         if (text.length() > MAX_STRING_BYTES) {
             throw new UnsupportedScript(
                     "builds a string of more than %d bytes".formatted(MAX_STRING_BYTES));
@@ -66,13 +69,13 @@ final class LuaOperators {
 
     private static Object add(Object left, Object right, int sign) {
         if (left instanceof Ttl ttl && ttl.unitMillis() == 1) {
-            long added = ttl.addedMillis() + sign * LuaValues.whole(right);
-            return new Ttl(ttl.key(), LuaValues.whole((double) added), 1);
+            long addedMillis = ttl.addedMillis() + sign * LuaValues.whole(right);
+            return new Ttl(ttl.key(), LuaValues.whole((double) addedMillis), 1);
         }
-        return finite(LuaValues.number(left) + sign * LuaValues.number(right));
+        return requireFinite(LuaValues.number(left) + sign * LuaValues.number(right));
     }
 
-    private static double finite(double number) {
+    private static double requireFinite(double number) {
         if (!Double.isFinite(number)) {
             throw new UnsupportedScript("computes a number that is not finite");
         }
@@ -80,8 +83,8 @@ final class LuaOperators {
     }
 
     private boolean isEqual(Object left, Object right) {
-        if (isUnknown(right)) {
-            if (isUnknown(left)) {
+        if (isSymbolic(right)) {
+            if (isSymbolic(left)) {
                 throw new UnsupportedScript("compares two results of commands");
             }
             return isEqual(right, left);
@@ -103,7 +106,7 @@ final class LuaOperators {
         return left.equals(right);
     }
 
-    private static boolean isUnknown(Object value) {
+    private static boolean isSymbolic(Object value) {
         return value instanceof Stored || value instanceof Prefix || value instanceof Ttl;
     }
 

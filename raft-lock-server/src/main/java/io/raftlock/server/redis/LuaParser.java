@@ -36,7 +36,7 @@ final class LuaParser {
     private static final Set<String> BLOCK_ENDS = Set.of("end", "else", "elseif");
 
     private final List<Token> tokens;
-    private int at;
+    private int position;
     private int depth;
     private boolean isInLoop;
 
@@ -102,12 +102,12 @@ final class LuaParser {
             return body(isInLoop);
         } else if (accept("return")) {
             return new Lua.Return(
-                    isAtBlockEnd() || is(";") ? new Constant(LuaValues.NIL) : expression(0));
+                    isAtBlockEnd() || nextIs(";") ? new Constant(LuaValues.NIL) : expression(0));
         } else if (isInLoop && accept("break")) {
             return new Lua.Break();
         }
-        boolean isInParentheses = is("(");
-        Expression first = suffixed();
+        boolean isInParentheses = nextIs("(");
+        Expression first = suffixedExpression();
         if (first instanceof Lua.Call call) {
             return new Lua.Evaluate(call);
         }
@@ -142,7 +142,7 @@ final class LuaParser {
     private Statement function() {
         String name = name();
         expect("(");
-        List<String> parameters = is(")") ? List.of() : names();
+        List<String> parameters = nextIs(")") ? List.of() : names();
         expect(")");
         return new Lua.LocalFunction(name, parameters, body(false));
     }
@@ -182,20 +182,20 @@ final class LuaParser {
     }
 
     private List<Expression> expressions() {
-        List<Expression> all = new ArrayList<>();
+        List<Expression> expressions = new ArrayList<>();
         do {
-            all.add(expression(0));
+            expressions.add(expression(0));
         } while (accept(","));
-        return all;
+        return expressions;
     }
 
     /** Parses an expression, consuming operators that bind more tightly than {@code priority}. */
     private Expression expression(int priority) {
         descend();
         Expression left =
-                is("not") || is("-") || is("#")
+                nextIs("not") || nextIs("-") || nextIs("#")
                         ? new Lua.Unary(take().text(), expression(UNARY_PRIORITY))
-                        : simple();
+                        : simpleExpression();
         while (peek().kind() == Kind.SYMBOL
                 && PRIORITIES.getOrDefault(peek().text(), 0) > priority) {
             String operator = take().text();
@@ -205,21 +205,22 @@ final class LuaParser {
         return left;
     }
 
-    private Expression simple() {
+    private Expression simpleExpression() {
         if (peek().kind() == Kind.NUMBER) {
             return new Constant(LuaValues.number(take().text()));
         } else if (peek().kind() == Kind.STRING) {
             return new Constant(take().text());
-        } else if (is("true") || is("false")) {
+        } else if (nextIs("true") || nextIs("false")) {
             return new Constant(take().text().equals("true"));
         } else if (accept("nil")) {
             return new Constant(LuaValues.NIL);
         }
-        return accept("{") ? table() : suffixed();
+        return accept("{") ? table() : suffixedExpression();
     }
 
     private Expression table() {
-        if (peek().kind() == Kind.NAME && tokens.get(at + 1).equals(new Token(Kind.SYMBOL, "="))) {
+        if (peek().kind() == Kind.NAME
+                && tokens.get(position + 1).equals(new Token(Kind.SYMBOL, "="))) {
             String field = name();
             if (!field.equals("ok") && !field.equals("err")) {
                 throw new UnsupportedScript("has a table with a field other than ok or err");
@@ -229,12 +230,12 @@ final class LuaParser {
             expect("}");
             return new Lua.ReplyTable(field.equals("err"), line);
         }
-        List<Expression> elements = is("}") ? List.of() : expressions();
+        List<Expression> elements = nextIs("}") ? List.of() : expressions();
         expect("}");
         return new Lua.ListOf(elements);
     }
 
-    private Expression suffixed() {
+    private Expression suffixedExpression() {
         Expression prefix;
         if (accept("(")) {
             prefix = new Lua.Unary("()", expression(0));
@@ -242,7 +243,7 @@ final class LuaParser {
         } else {
             prefix = new Lua.Name(name());
         }
-        while (is(".") || is("[") || is("(")) {
+        while (nextIs(".") || nextIs("[") || nextIs("(")) {
             if (accept(".")) {
                 prefix = new Lua.Index(prefix, new Constant(name()));
             } else if (accept("[")) {
@@ -257,7 +258,7 @@ final class LuaParser {
 
     private Expression call(Expression function) {
         expect("(");
-        List<Expression> arguments = is(")") ? List.of() : expressions();
+        List<Expression> arguments = nextIs(")") ? List.of() : expressions();
         expect(")");
         return new Lua.Call(function, arguments);
     }
@@ -276,20 +277,20 @@ final class LuaParser {
     }
 
     private Token peek() {
-        return tokens.get(at);
+        return tokens.get(position);
     }
 
     private Token take() {
-        return tokens.get(at++);
+        return tokens.get(position++);
     }
 
-    private boolean is(String symbol) {
+    private boolean nextIs(String symbol) {
         return peek().kind() == Kind.SYMBOL && peek().text().equals(symbol);
     }
 
     private boolean accept(String symbol) {
-        boolean isNext = is(symbol);
-        at += isNext ? 1 : 0;
+        boolean isNext = nextIs(symbol);
+        position += isNext ? 1 : 0;
         return isNext;
     }
 

@@ -15,7 +15,10 @@ final class LuaValues {
     private static final Pattern DECIMAL =
             Pattern.compile("\\s*+[-+]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)([eE][-+]?[0-9]++)?\\s*+");
 
-    /** Other strings that C parses as numbers, or truncates at a NUL. */
+    /**
+     * Non-decimal strings that real Lua may convert: those that C parses as numbers, or truncates
+     * at a NUL.
+     */
     private static final Pattern OTHER_NUMBER =
             Pattern.compile("(?is)\\s*+[-+]?(0x|inf|nan).*|.*\0.*");
 
@@ -35,8 +38,8 @@ final class LuaValues {
     static final class Table {
         private final List<Object> elements = new ArrayList<>();
 
-        Table(List<?> first) {
-            first.forEach(element -> set(length() + 1L, element));
+        Table(List<?> initialElements) {
+            initialElements.forEach(element -> set(length() + 1L, element));
         }
 
         List<Object> elements() {
@@ -87,6 +90,7 @@ final class LuaValues {
      * @param unitMillis the unit to which the sum is rounded
      */
     record Ttl(int key, long addedMillis, long unitMillis) {
+        /** Returns the concrete value, given the time that remained before any change. */
         long of(long leftMillis) {
             return Math.floorDiv(leftMillis + addedMillis + unitMillis / 2, unitMillis);
         }
@@ -124,6 +128,7 @@ final class LuaValues {
                         : "computes with something that is not a number");
     }
 
+    /** Converts a value to an integer, refusing fractions and numbers that are too large. */
     static long whole(Object value) {
         double number = number(value);
         if (number != Math.rint(number) || Math.abs(number) >= MAX_EXACT) {

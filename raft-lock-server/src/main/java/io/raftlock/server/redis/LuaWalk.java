@@ -78,13 +78,16 @@ final class LuaWalk {
             result = run(block, List.of(), List.of());
         } else if (statement instanceof Lua.If test) {
             result =
-                    run(operators.isTrue(value(test.condition())) ? test.then() : test.otherwise());
-        } else if (statement instanceof Lua.Return done) {
-            result = value(done.value());
+                    run(
+                            operators.isTrue(evaluate(test.condition()))
+                                    ? test.then()
+                                    : test.otherwise());
+        } else if (statement instanceof Lua.Return returnStatement) {
+            result = evaluate(returnStatement.value());
         } else if (statement instanceof Lua.Local local) {
-            declare(local.names(), values(local.values()));
+            declare(local.names(), evaluateAll(local.values()));
         } else if (statement instanceof Lua.Evaluate call) {
-            value(call.call());
+            evaluate(call.call());
         } else if (statement instanceof Lua.Assign assign) {
             assign(assign.target(), assign.value());
         } else if (statement instanceof Lua.ForEach loop) {
@@ -92,9 +95,9 @@ final class LuaWalk {
         } else if (statement instanceof Lua.ForRange loop) {
             result = forRange(loop);
         } else if (statement instanceof Lua.LocalFunction function) {
-            Variable own = new Variable(function.name(), NIL, scope);
-            own.value = new Closure(function, own);
-            scope = own;
+            Variable functionVariable = new Variable(function.name(), NIL, scope);
+            functionVariable.value = new Closure(function, functionVariable);
+            scope = functionVariable;
         } else {
             result = BREAK;
         }
@@ -122,7 +125,7 @@ final class LuaWalk {
     }
 
     private @Nullable Object forEach(Lua.ForEach loop) {
-        Table list = table(value(loop.list()));
+        Table list = table(evaluate(loop.list()));
         Object result = null;
         for (int at = 1; result == null && at <= list.length(); at++) {
             result = run(loop.body(), loop.names(), List.of((double) at, list.get(at)));
@@ -131,9 +134,9 @@ final class LuaWalk {
     }
 
     private @Nullable Object forRange(Lua.ForRange loop) {
-        long at = LuaValues.whole(value(loop.first()));
-        long last = LuaValues.whole(value(loop.last()));
-        long step = LuaValues.whole(value(loop.step()));
+        long at = LuaValues.whole(evaluate(loop.first()));
+        long last = LuaValues.whole(evaluate(loop.last()));
+        long step = LuaValues.whole(evaluate(loop.step()));
         Object result = null;
         while (result == null && (step > 0 ? at <= last : at >= last)) {
             result = run(loop.body(), List.of(loop.name()), List.of((double) at));
@@ -144,9 +147,9 @@ final class LuaWalk {
 
     private void assign(Expression target, Expression source) {
         if (target instanceof Lua.Index index) {
-            Table table = table(value(index.table()));
-            Object key = value(index.key());
-            table.set(key instanceof Double ? LuaValues.whole(key) : 0, value(source));
+            Table table = table(evaluate(index.table()));
+            Object key = evaluate(index.key());
+            table.set(key instanceof Double ? LuaValues.whole(key) : 0, evaluate(source));
             return;
         }
         String name = ((Lua.Name) target).name();
@@ -155,7 +158,7 @@ final class LuaWalk {
             throw new UnsupportedScript(
                     "sets the global variable '%s'".formatted(Words.shown(name)));
         }
-        variable.value = value(source);
+        variable.value = evaluate(source);
     }
 
     private @Nullable Variable find(String name) {
@@ -168,25 +171,25 @@ final class LuaWalk {
     }
 
     /** Evaluates a list, whose last element may be a call of {@code unpack}. */
-    private List<Object> values(List<Expression> expressions) {
+    private List<Object> evaluateAll(List<Expression> expressions) {
         List<Object> values = new ArrayList<>();
         for (int at = 0; at < expressions.size(); at++) {
             if (at == expressions.size() - 1
                     && expressions.get(at) instanceof Lua.Call call
                     && call.function() instanceof Lua.Name name
                     && call.arguments().size() == 1
-                    && value(name).equals(UNPACK)) {
-                Table list = table(value(call.arguments().get(0)));
+                    && evaluate(name).equals(UNPACK)) {
+                Table list = table(evaluate(call.arguments().get(0)));
                 branch.spend(list.length());
                 values.addAll(list.elements());
             } else {
-                values.add(value(expressions.get(at)));
+                values.add(evaluate(expressions.get(at)));
             }
         }
         return values;
     }
 
-    private Object value(Expression expression) {
+    private Object evaluate(Expression expression) {
         descend();
         Object value;
         if (expression instanceof Lua.Constant constant) {
@@ -194,17 +197,17 @@ final class LuaWalk {
         } else if (expression instanceof Lua.Name name) {
             value = variable(name.name());
         } else if (expression instanceof Lua.Index index) {
-            value = element(value(index.table()), value(index.key()));
+            value = element(evaluate(index.table()), evaluate(index.key()));
         } else if (expression instanceof Lua.Call call) {
-            value = call(value(call.function()), values(call.arguments()));
+            value = call(evaluate(call.function()), evaluateAll(call.arguments()));
         } else if (expression instanceof Lua.Binary binary) {
             value = binary(binary);
         } else if (expression instanceof Lua.Unary unary) {
-            value = operators.unary(unary.operator(), value(unary.operand()));
+            value = operators.unary(unary.operator(), evaluate(unary.operand()));
         } else if (expression instanceof Lua.ReplyTable reply) {
-            value = new Status(reply.isError(), LuaLibrary.line(value(reply.line())));
+            value = new Status(reply.isError(), LuaLibrary.line(evaluate(reply.line())));
         } else {
-            value = new Table(values(((Lua.ListOf) expression).elements()));
+            value = new Table(evaluateAll(((Lua.ListOf) expression).elements()));
         }
         depth--;
         return value;
@@ -222,25 +225,25 @@ final class LuaWalk {
         };
     }
 
-    private static Object element(Object of, Object key) {
-        if (of instanceof Table table && key instanceof Double) {
+    private static Object element(Object container, Object key) {
+        if (container instanceof Table table && key instanceof Double) {
             return table.get(LuaValues.whole(key));
         }
-        if (of instanceof Status status && key instanceof String field) {
+        if (container instanceof Status status && key instanceof String field) {
             return field.equals(status.isError ? "err" : "ok") ? status.line : NIL;
         }
-        if (of instanceof Member member && key instanceof String field) {
+        if (container instanceof Member member && key instanceof String field) {
             return new Member(member.name() + "." + field);
         }
         throw new UnsupportedScript("indexes something other than a list or a reply");
     }
 
     private Object binary(Lua.Binary binary) {
-        Object left = value(binary.left());
+        Object left = evaluate(binary.left());
         return switch (binary.operator()) {
-            case "and" -> operators.isTrue(left) ? value(binary.right()) : left;
-            case "or" -> operators.isTrue(left) ? left : value(binary.right());
-            default -> operators.binary(binary.operator(), left, value(binary.right()));
+            case "and" -> operators.isTrue(left) ? evaluate(binary.right()) : left;
+            case "or" -> operators.isTrue(left) ? left : evaluate(binary.right());
+            default -> operators.binary(binary.operator(), left, evaluate(binary.right()));
         };
     }
 
@@ -251,11 +254,11 @@ final class LuaWalk {
         if (!(function instanceof Closure closure)) {
             throw new UnsupportedScript("calls something that is not a function");
         }
-        Variable caller = scope;
+        Variable callerScope = scope;
         scope = closure.scope;
         declare(closure.function.parameters(), values);
         Object result = resultOf(closure.function.body());
-        scope = caller;
+        scope = callerScope;
         return result;
     }
 

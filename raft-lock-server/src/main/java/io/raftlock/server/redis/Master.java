@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 final class Master {
     static final long POLL_MILLIS = 50;
 
-    /** Longer than an election. */
+    /** How long to wait for the address; longer than an election takes. */
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     private static final RedisCaller SENTINEL = new RedisCaller("sentinel", null);
@@ -31,7 +31,7 @@ final class Master {
     private final GatewayPlatform platform;
     private final HostPort ownAddress;
 
-    /** The leader to which the cached address or the pending query applies, in {@link #term}. */
+    /** The leader, in {@link #term}, to which the cached address or the pending query applies. */
     private String leaderId = "";
 
     private long term;
@@ -51,33 +51,33 @@ final class Master {
             leaderId = leadership.leaderId();
             term = leadership.term();
             address = null;
-            Link stale = queryLink;
+            Link staleLink = queryLink;
             queryLink = null;
-            if (stale != null) {
-                stale.close();
+            if (staleLink != null) {
+                staleLink.close();
             }
         }
         if (leadership.leading()) {
             return ownAddress;
         }
         if (address == null && queryLink == null && !leaderId.isEmpty()) {
-            ask(leadership);
+            queryLeader(leadership);
         }
         return address;
     }
 
-    private void ask(Leadership leadership) {
+    private void queryLeader(Leadership leadership) {
         Link link = platform.toLeader(leadership, SENTINEL);
         queryLink = link;
         if (link != null) {
             CompletableFuture<Void> unused =
                     link.welcome()
                             .thenCompose(welcome -> link.ask(new Request.DescribeRedisPort()))
-                            .thenAccept(response -> answered(link, response));
+                            .thenAccept(response -> onResponse(link, response));
         }
     }
 
-    private void answered(Link link, Response response) {
+    private void onResponse(Link link, Response response) {
         link.close();
         if (link != queryLink) {
             return;
@@ -93,19 +93,19 @@ final class Master {
 
     /** Completes with the address, or fails with {@link HangUp} on timeout. */
     CompletableFuture<HostPort> await() {
-        CompletableFuture<HostPort> known = new CompletableFuture<>();
-        await(known, platform.nanoTime());
-        return known;
+        CompletableFuture<HostPort> result = new CompletableFuture<>();
+        await(result, platform.nanoTime());
+        return result;
     }
 
-    private void await(CompletableFuture<HostPort> known, long sinceNanos) {
-        HostPort found = current();
-        if (found != null) {
-            known.complete(found);
+    private void await(CompletableFuture<HostPort> result, long sinceNanos) {
+        HostPort masterAddress = current();
+        if (masterAddress != null) {
+            result.complete(masterAddress);
         } else if (platform.nanoTime() - sinceNanos > TIMEOUT_NANOS) {
-            known.completeExceptionally(new HangUp());
+            result.completeExceptionally(new HangUp());
         } else {
-            Future<?> unused = platform.schedule(() -> await(known, sinceNanos), POLL_MILLIS / 5);
+            Future<?> unused = platform.schedule(() -> await(result, sinceNanos), POLL_MILLIS / 5);
         }
     }
 }

@@ -28,13 +28,13 @@ final class Multi {
     private static final Reply QUEUED = new Reply.Status("QUEUED");
 
     private final Scripts scripts;
-    private final Map<LockName, KeyVersion> watched = new LinkedHashMap<>();
+    private final Map<LockName, KeyVersion> watchedVersions = new LinkedHashMap<>();
 
-    /** Null outside of MULTI. */
-    private @Nullable List<List<String>> queued;
+    /** The commands received since MULTI, or null outside a transaction. */
+    private @Nullable List<List<String>> queuedCommands;
 
     private int queuedBytes;
-    private boolean hasRefused;
+    private boolean hasRefusedCommand;
 
     /**
      * The number of failed or unfinished WATCH commands, any of which aborts EXEC. Some clients
@@ -51,46 +51,47 @@ final class Multi {
     }
 
     boolean isOpen() {
-        return queued != null;
+        return queuedCommands != null;
     }
 
     /** Returns the names to read. Until {@link #watched} is called, the WATCH counts as failed. */
     List<LockName> watch(List<String> words, KeyNames names) {
         failedWatches++;
         Words.requireCount(words, 2, Integer.MAX_VALUE);
-        List<LockName> added =
+        List<LockName> newNames =
                 words.stream()
                         .skip(1)
                         .map(names::of)
                         .distinct()
-                        .filter(name -> !watched.containsKey(name))
+                        .filter(name -> !watchedVersions.containsKey(name))
                         .toList();
-        if (watched.size() + added.size() > KeyTransaction.MAX_KEYS) {
+        if (watchedVersions.size() + newNames.size() > KeyTransaction.MAX_KEYS) {
             throw Refusal.byPolicy(
                     "a connection may watch at most %d keys".formatted(KeyTransaction.MAX_KEYS));
         }
-        return added;
+        return newNames;
     }
 
+    /** Completes a WATCH by recording the versions that the leader reported. */
     void watched(List<LockName> names, List<KeyVersion> versions) {
         for (int at = 0; at < names.size(); at++) {
-            watched.put(names.get(at), versions.get(at));
+            watchedVersions.put(names.get(at), versions.get(at));
         }
         failedWatches--;
     }
 
     void begin() {
-        queued = new ArrayList<>();
+        queuedCommands = new ArrayList<>();
     }
 
     /** Records that a command could not be read, which aborts an open transaction. */
     void markUnreadable() {
-        hasRefused |= isOpen();
+        hasRefusedCommand |= isOpen();
     }
 
     /** Answers a command between MULTI and EXEC. */
     Reply queue(String command, List<String> words) {
-        if (queued == null) {
+        if (queuedCommands == null) {
             throw new IllegalStateException("invariant broken: commands are queued after MULTI");
         }
         if (command.equals("MULTI")) {
@@ -100,42 +101,45 @@ final class Multi {
             throw new Refusal("ERR WATCH inside MULTI is not allowed");
         }
         queuedBytes += words.stream().mapToInt(String::length).sum();
-        if (queued.size() == MAX_COMMANDS || queuedBytes > RespDecoder.MAX_COMMAND_BYTES) {
-            hasRefused = true;
+        if (queuedCommands.size() == MAX_COMMANDS || queuedBytes > RespDecoder.MAX_COMMAND_BYTES) {
+            hasRefusedCommand = true;
             queuedBytes = RespDecoder.MAX_COMMAND_BYTES;
             throw Refusal.byPolicy(
                     "a transaction may have at most %d commands and %d bytes"
                             .formatted(MAX_COMMANDS, RespDecoder.MAX_COMMAND_BYTES));
         }
         if (!KeyCalls.isAllowedInScripts(command) && !Scripts.isCall(command)) {
-            hasRefused = true;
+            hasRefusedCommand = true;
             throw Refusal.byPolicy(
                     "a transaction may have only scripts and the commands that scripts may call, but has %s"
                             .formatted(Words.shown(command)));
         }
-        queued.add(words);
+        queuedCommands.add(words);
         return QUEUED;
     }
 
     /**
      * Returns how to answer an EXEC that is refused. Without watched keys, phpredis expects a list
-     * and hangs on an error. With them, clients take any list for success.
+     * and hangs on an error. With watched keys, clients treat any list as success.
      */
     Function<Refusal, Reply> refusalReply() {
-        if (queued == null || queued.isEmpty() || isAborted() || !watched.isEmpty()) {
+        if (queuedCommands == null
+                || queuedCommands.isEmpty()
+                || isAborted()
+                || !watchedVersions.isEmpty()) {
             return Refusal::reply;
         }
-        int count = queued.size();
+        int count = queuedCommands.size();
         return refusal -> new Reply.Array(Collections.nCopies(count, refusal.reply()));
     }
 
     private boolean isAborted() {
-        return hasRefused || failedWatches > 0;
+        return hasRefusedCommand || failedWatches > 0;
     }
 
     /** Ends the transaction, and returns its plan. */
     Plan exec(KeyNames names) {
-        List<List<String>> commands = queued;
+        List<List<String>> commands = queuedCommands;
         if (commands == null) {
             throw new Refusal("ERR EXEC without MULTI");
         }
@@ -145,7 +149,11 @@ final class Multi {
             }
             List<Function<Branch, Object>> walks = commands.stream().map(this::walk).toList();
             return new Plan(
-                    names, branch -> isUnchanged(branch) ? results(branch, walks) : Reply.NO_ARRAY);
+                    names,
+                    branch ->
+                            areWatchedKeysUnchanged(branch)
+                                    ? results(branch, walks)
+                                    : Reply.NO_ARRAY);
         } finally {
             reset();
         }
@@ -157,8 +165,8 @@ final class Multi {
                 : branch -> new KeyCalls(branch, words).run();
     }
 
-    private boolean isUnchanged(Branch branch) {
-        return watched.entrySet().stream()
+    private boolean areWatchedKeysUnchanged(Branch branch) {
+        return watchedVersions.entrySet().stream()
                 .allMatch(each -> branch.hadVersion(branch.key(each.getKey()), each.getValue()));
     }
 
@@ -173,10 +181,10 @@ final class Multi {
 
     /** Forgets the watched keys and the queued commands. */
     void reset() {
-        watched.clear();
-        queued = null;
+        watchedVersions.clear();
+        queuedCommands = null;
         queuedBytes = 0;
-        hasRefused = false;
+        hasRefusedCommand = false;
         failedWatches = 0;
     }
 }

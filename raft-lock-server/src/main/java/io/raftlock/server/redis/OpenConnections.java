@@ -15,8 +15,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells subscribers of a new master, and closes all connections of a node that has no leader.
- * Clients and load balancers look for another node only after a disconnect.
+ * Tracks the open connections, to notify subscribers of a new master and to disconnect all clients
+ * if the node has no leader. Clients and load balancers look for another node only after a
+ * disconnect.
  */
 final class OpenConnections {
     /**
@@ -26,8 +27,8 @@ final class OpenConnections {
     private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /**
-     * Lets clients that are reconnecting finish first. ioredis gives up permanently if a switch
-     * interrupts it.
+     * The delay before a new master is published, which lets clients finish reconnecting. ioredis
+     * gives up permanently if a master switch interrupts its reconnect.
      */
     private static final long PUBLISH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -38,7 +39,7 @@ final class OpenConnections {
     private final int maxProtected;
 
     /** The open connections and their opening times, oldest first. */
-    private final Map<RedisConnection, Long> opened = new LinkedHashMap<>();
+    private final Map<RedisConnection, Long> openedAtNanos = new LinkedHashMap<>();
 
     private final Set<RedisConnection> subscribers = new LinkedHashSet<>();
     private long leaderSeenNanos;
@@ -66,27 +67,27 @@ final class OpenConnections {
     }
 
     void add(RedisConnection connection) {
-        opened.put(connection, platform.nanoTime());
+        openedAtNanos.put(connection, platform.nanoTime());
         if (!isTicking) {
             leaderSeenNanos = platform.nanoTime();
             scheduleTick();
         }
     }
 
-    /** Returns whether the subscriber is to be protected from eviction. */
+    /** Registers a subscriber, and returns whether it should be protected from eviction. */
     boolean subscribed(RedisConnection connection) {
-        return opened.containsKey(connection)
+        return openedAtNanos.containsKey(connection)
                 && subscribers.add(connection)
                 && subscribers.size() <= maxProtected;
     }
 
     void remove(RedisConnection connection) {
-        opened.remove(connection);
+        openedAtNanos.remove(connection);
         subscribers.remove(connection);
     }
 
     private void scheduleTick() {
-        isTicking = !opened.isEmpty() && !platform.isStopping();
+        isTicking = !openedAtNanos.isEmpty() && !platform.isStopping();
         if (isTicking) {
             Future<?> unused = platform.schedule(this::tick, Master.POLL_MILLIS);
         }
@@ -117,14 +118,14 @@ final class OpenConnections {
         }
     }
 
-    private void endOlderThan(long nanos) {
+    private void endOlderThan(long cutoffNanos) {
         upstreams.failWaits(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
-        List<RedisConnection> old =
-                opened.entrySet().stream()
-                        .takeWhile(each -> each.getValue() - nanos < 0)
+        List<RedisConnection> oldConnections =
+                openedAtNanos.entrySet().stream()
+                        .takeWhile(each -> each.getValue() - cutoffNanos < 0)
                         .map(Map.Entry::getKey)
                         .toList();
-        for (RedisConnection connection : old) {
+        for (RedisConnection connection : oldConnections) {
             remove(connection);
             connection.endAfterReplies();
         }

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A command or script compiled to one transaction, with a reply for each branch. All branches are
- * explored before anything is sent, so a script is refused if any of them is unsupported.
+ * A command or script compiled to one transaction, with a reply for each {@link Branch}. All
+ * branches are explored before anything is sent, so a script is refused if any of them is
+ * unsupported.
  */
 final class Plan {
     /** What GET returns for a name that is in use, but not as a key. */
@@ -27,9 +28,9 @@ final class Plan {
     private static final int MAX_REPLY_DEPTH = 4;
     private static final int MAX_REPLY_ELEMENTS = 64;
 
-    private interface Answer extends Function<KeyResult, Reply> {}
+    private interface ReplyBuilder extends Function<KeyResult, Reply> {}
 
-    private record Outcome(Guard guard, Answer answer) {}
+    private record Outcome(Guard guard, ReplyBuilder replyBuilder) {}
 
     private final PlanContext context;
     private final List<Outcome> outcomes = new ArrayList<>(2);
@@ -51,13 +52,13 @@ final class Plan {
             Branch branch = new Branch(context, unexplored.pop());
             context.spend(1);
             replyElements = 0;
-            Answer answer = answer(branch, walk.apply(branch), 0);
-            outcomes.add(new Outcome(branch.assumed(), answer));
+            ReplyBuilder replyBuilder = replyBuilder(branch, walk.apply(branch), 0);
+            outcomes.add(new Outcome(branch.assumptions(), replyBuilder));
             unexplored.addAll(branch.alternatives());
             for (Change change : branch.changes()) {
                 merge(
                         changes.computeIfAbsent(change, any -> new LinkedHashSet<>()),
-                        branch.assumed());
+                        branch.assumptions());
             }
         }
         List<Step> steps = new ArrayList<>();
@@ -72,21 +73,26 @@ final class Plan {
         return new Plan(names, branch -> new KeyCalls(branch, words).run());
     }
 
-    /** Adds a guard. Two that differ in the result of one test become one without that test. */
-    private static void merge(Set<Guard> guards, Guard added) {
-        long tests = added.ifTrue() | added.ifFalse();
-        for (long rest = tests; rest != 0; rest -= Long.highestOneBit(rest)) {
-            long bit = Long.highestOneBit(rest);
-            if (guards.remove(new Guard(added.ifTrue() ^ bit, added.ifFalse() ^ bit))) {
-                merge(guards, new Guard(added.ifTrue() & ~bit, added.ifFalse() & ~bit));
+    /**
+     * Adds a guard. Two guards that differ only in the result of one test are merged into a guard
+     * without that test.
+     */
+    private static void merge(Set<Guard> guards, Guard guard) {
+        long tests = guard.ifTrue() | guard.ifFalse();
+        for (long remainingTests = tests;
+                remainingTests != 0;
+                remainingTests -= Long.highestOneBit(remainingTests)) {
+            long bit = Long.highestOneBit(remainingTests);
+            if (guards.remove(new Guard(guard.ifTrue() ^ bit, guard.ifFalse() ^ bit))) {
+                merge(guards, new Guard(guard.ifTrue() & ~bit, guard.ifFalse() & ~bit));
                 return;
             }
         }
-        guards.add(added);
+        guards.add(guard);
     }
 
     /** Converts a result to a reply, following Redis's rules for script results. */
-    private Answer answer(Branch branch, Object value, int depth) {
+    private ReplyBuilder replyBuilder(Branch branch, Object value, int depth) {
         if (value instanceof LuaValues.Stored stored) {
             int key = stored.key();
             if (!branch.existed(key)) {
@@ -110,8 +116,8 @@ final class Plan {
                 throw new UnsupportedScript("returns too large a table");
             }
             context.spend(table.length());
-            List<Answer> all = new ArrayList<>();
-            table.elements().forEach(element -> all.add(answer(branch, element, depth + 1)));
+            List<ReplyBuilder> all = new ArrayList<>();
+            table.elements().forEach(element -> all.add(replyBuilder(branch, element, depth + 1)));
             return result -> new Reply.Array(all.stream().map(each -> each.apply(result)).toList());
         }
         Reply constant = constant(value);
@@ -148,7 +154,7 @@ final class Plan {
     Reply reply(KeyResult result) {
         for (Outcome outcome : outcomes) {
             if (outcome.guard().admits(result.trueTests())) {
-                return outcome.answer().apply(result);
+                return outcome.replyBuilder().apply(result);
             }
         }
         throw new IllegalStateException("invariant broken: the branches cover all results");

@@ -46,11 +46,11 @@ final class PlanContext {
         }
     }
 
-    /** Returns the index of a key. */
+    /** Returns the index of a key, adding the key if it is new. */
     int key(LockName name) {
-        int known = keys.indexOf(name);
-        if (known >= 0) {
-            return known;
+        int index = keys.indexOf(name);
+        if (index >= 0) {
+            return index;
         }
         if (keys.size() == KeyTransaction.MAX_KEYS) {
             throw Refusal.byPolicy(
@@ -75,16 +75,17 @@ final class PlanContext {
     /**
      * Returns the result that a test must have under these assumptions, or null if it is undecided.
      */
-    @Nullable Boolean impliedResult(Test test, Guard assumed) {
+    @Nullable Boolean impliedResult(Test test, Guard assumptions) {
         for (int at = 0; at < tests.size(); at++) {
             Test other = tests.get(at);
             if (other.key() != test.key()) {
                 continue;
             }
-            if (has(assumed.ifTrue(), at) && (implies(other, test) || excludes(other, test))) {
+            if (isSet(assumptions.ifTrue(), at)
+                    && (implies(other, test) || excludes(other, test))) {
                 return implies(other, test);
             }
-            if (has(assumed.ifFalse(), at) && implies(test, other)) {
+            if (isSet(assumptions.ifFalse(), at) && implies(test, other)) {
                 return false;
             }
         }
@@ -92,13 +93,13 @@ final class PlanContext {
     }
 
     /** Whether these assumptions say that a name is free, or which value or version it has. */
-    boolean identifiesHolder(int key, Guard assumed) {
+    boolean identifiesHolder(int key, Guard assumptions) {
         for (int at = 0; at < tests.size(); at++) {
             Test test = tests.get(at);
             boolean isIdentified =
                     test.check() == Check.EXISTS
-                            ? has(assumed.ifFalse(), at)
-                            : has(assumed.ifTrue(), at)
+                            ? isSet(assumptions.ifFalse(), at)
+                            : isSet(assumptions.ifTrue(), at)
                                     && (isValueTest(test) || test.check() == Check.VERSION_IS);
             if (test.key() == key && isIdentified) {
                 return true;
@@ -107,7 +108,7 @@ final class PlanContext {
         return false;
     }
 
-    private static boolean has(long bits, int test) {
+    private static boolean isSet(long bits, int test) {
         return (bits >>> test & 1) != 0;
     }
 
@@ -115,17 +116,19 @@ final class PlanContext {
         return test.check() == Check.VALUE_IS || test.check() == Check.VALUE_STARTS_WITH;
     }
 
-    private static boolean implies(Test given, Test test) {
+    private static boolean implies(Test premise, Test test) {
         return switch (test.check()) {
             case EXISTS -> true;
-            case IS_KEY -> given.check() != Check.EXISTS;
-            case VALUE_IS, VERSION_IS -> given.equals(test);
-            case VALUE_STARTS_WITH -> isValueTest(given) && given.value().startsWith(test.value());
-            case TTL_BELOW -> given.check() == Check.TTL_BELOW && given.millis() <= test.millis();
+            case IS_KEY -> premise.check() != Check.EXISTS;
+            case VALUE_IS, VERSION_IS -> premise.equals(test);
+            case VALUE_STARTS_WITH ->
+                    isValueTest(premise) && premise.value().startsWith(test.value());
+            case TTL_BELOW ->
+                    premise.check() == Check.TTL_BELOW && premise.millis() <= test.millis();
         };
     }
 
-    private static boolean excludes(Test given, Test test) {
-        return given.check() == Check.VALUE_IS && isValueTest(test) && !implies(given, test);
+    private static boolean excludes(Test premise, Test test) {
+        return premise.check() == Check.VALUE_IS && isValueTest(test) && !implies(premise, test);
     }
 }

@@ -43,7 +43,7 @@ final class QueuedAcquire {
     private final CompletableFuture<Boolean> waitResult = new CompletableFuture<>();
 
     /** The acquire in the queue; null until it is sent. */
-    private Request.@Nullable Acquire sent;
+    private Request.@Nullable Acquire sentAcquire;
 
     /**
      * Parses the command.
@@ -70,18 +70,19 @@ final class QueuedAcquire {
     }
 
     /**
-     * Returns the token and the time left, or nil.
+     * Runs the command. The reply is the token and the remaining time, or nil if the lock was not
+     * granted.
      *
-     * @param accepted run when the leader has accepted the caller
+     * @param onAccepted run when the leader has accepted the caller
      */
-    CompletableFuture<Reply> run(RedisCaller caller, Runnable accepted) {
+    CompletableFuture<Reply> run(RedisCaller caller, Runnable onAccepted) {
         Upstream upstream = upstreams.of(caller);
         Future<?> timeout = upstreams.schedule(this::abandon, waitMillis);
-        List<Test> isInUse = List.of(new Test(0, Check.EXISTS, NO_VALUE, 0));
-        return makeKey(upstream, isInUse, IF_FREE, Action.TAKE)
+        List<Test> existenceTest = List.of(new Test(0, Check.EXISTS, NO_VALUE, 0));
+        return makeKey(upstream, existenceTest, IF_FREE, Action.TAKE)
                 .thenCompose(
                         reply -> {
-                            accepted.run();
+                            onAccepted.run();
                             return reply.equals(Reply.NIL) && waitMillis > 0 && !waitResult.isDone()
                                     ? queue(upstream)
                                     : CompletableFuture.completedFuture(reply);
@@ -91,7 +92,7 @@ final class QueuedAcquire {
 
     private CompletableFuture<Reply> queue(Upstream upstream) {
         return upstream.ask(
-                        Upstream.Kind.OF_SESSION,
+                        Upstream.Kind.SESSION_SCOPED,
                         (session, number, answeredUpTo) ->
                                 acquire(upstream, session, number, answeredUpTo))
                 .thenCompose(
@@ -107,8 +108,9 @@ final class QueuedAcquire {
                 .whenComplete(
                         (reply, failure) -> {
                             abandon();
-                            if (sent != null && (failure != null || reply.equals(Reply.NIL))) {
-                                upstream.cancel(sent.session(), sent.number());
+                            if (sentAcquire != null
+                                    && (failure != null || reply.equals(Reply.NIL))) {
+                                upstream.cancel(sentAcquire.session(), sentAcquire.number());
                             }
                         });
     }
@@ -117,14 +119,14 @@ final class QueuedAcquire {
             Upstream upstream, SessionId session, long number, long answeredUpTo) {
         upstream.watch(number, waitResult);
         // Each wait uses a distinct owner id.
-        sent =
+        sentAcquire =
                 new Request.Acquire(
                         session,
                         number,
                         answeredUpTo,
                         true,
                         new LockRequest(name, number, 0, "RAFTLOCK.ACQUIRE"));
-        return sent;
+        return sentAcquire;
     }
 
     private CompletableFuture<Reply> makeKey(
@@ -135,7 +137,7 @@ final class QueuedAcquire {
                 .thenApply(
                         result ->
                                 guard.admits(result.trueTests())
-                                        ? granted(result, sentNanos)
+                                        ? grantReply(result, sentNanos)
                                         : Reply.NIL);
     }
 
@@ -143,11 +145,11 @@ final class QueuedAcquire {
      * Builds the reply to a grant. The remaining time assumes that the expiry started when the
      * request was first sent.
      */
-    private Reply granted(KeyResult result, long sentNanos) {
-        long spentMillis = TimeUnit.NANOSECONDS.toMillis(upstreams.nanoTime() - sentNanos) + 1;
+    private Reply grantReply(KeyResult result, long sentNanos) {
+        long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(upstreams.nanoTime() - sentNanos) + 1;
         return new Reply.Array(
                 List.of(
                         new Reply.Int(result.keys().get(0).token()),
-                        new Reply.Int(Math.max(0, ttlMillis - spentMillis))));
+                        new Reply.Int(Math.max(0, ttlMillis - elapsedMillis))));
     }
 }

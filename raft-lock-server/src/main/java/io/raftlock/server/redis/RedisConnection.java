@@ -40,7 +40,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private static final int WINDOW = 128;
 
     /** The time slice after which the thread yields to other connections. */
-    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long TIME_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /**
      * The number of consecutive refused commands above which reading pauses until they are
@@ -88,7 +88,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private boolean isEnding;
     private boolean isAdvancing;
     private boolean mustAdvance;
-    private boolean awaitsTurn;
+    private boolean hasYielded;
 
     /** Whether a MULTI has been read without its EXEC or DISCARD. */
     private boolean isReadingMulti;
@@ -108,9 +108,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             return;
         }
         int size = Backlog.sizeOf(command);
-        Reply noRoom = backlog.add(size);
+        Reply backlogError = backlog.add(size);
         String name = command.words().isEmpty() ? "" : Words.upper(command.words().get(0));
-        if (noRoom == null) {
+        if (backlogError == null) {
             isReadingMulti =
                     name.equals("MULTI")
                             || (isReadingMulti && !name.equals("EXEC") && !name.equals("DISCARD"));
@@ -119,13 +119,13 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             unstarted.add(slot);
             return;
         }
-        if (noRoom instanceof Reply.Failure full && full.line().startsWith(Refusal.POLICY)) {
+        if (backlogError instanceof Reply.Failure full && full.line().startsWith(Refusal.POLICY)) {
             metrics.refusedByPolicy(commands.host(), new Refusal(full.line()));
         }
         if (isReadingMulti || Multi.changesContext(name)) {
-            // Later commands would run unguarded, as a partial transaction, or in the wrong
-            // database.
-            end(noRoom);
+            // If only this command were refused, later ones would run unguarded, as a partial
+            // transaction, or in the wrong database.
+            end(backlogError);
             return;
         }
         Slot last = unanswered.peekLast();
@@ -135,9 +135,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                 channel.config().setAutoRead(false);
             }
         } else {
-            Slot refused = new Slot(null, 0);
-            refused.reply = noRoom;
-            unanswered.add(refused);
+            Slot refusedSlot = new Slot(null, 0);
+            refusedSlot.reply = backlogError;
+            unanswered.add(refusedSlot);
         }
     }
 
@@ -186,8 +186,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private void inputEnded() {
         commands.abandonWaits();
         end(null);
-        // Otherwise a short-lived connection would count against the limit during its lingering
-        // close.
+        // Close once the replies are written. A lingering close would keep a short-lived connection
+        // counting against the connection limit.
         CompletableFuture<Void> unused = allWritten.thenRun(() -> Sockets.close(channel));
     }
 
@@ -212,11 +212,11 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             return;
         }
         isAdvancing = true;
-        long turnEndNanos = System.nanoTime() + TURN_NANOS;
+        long sliceEndNanos = System.nanoTime() + TIME_SLICE_NANOS;
         try {
             while (mustAdvance) {
                 mustAdvance = false;
-                startReady(turnEndNanos);
+                startReady(sliceEndNanos);
                 writeReplies();
             }
         } finally {
@@ -228,9 +228,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
      * Starts the commands that are ready. Starts none while the client is not reading, because a
      * reply can be larger than its command.
      */
-    private void startReady(long turnEndNanos) {
+    private void startReady(long sliceEndNanos) {
         boolean isBlocked = channel.isActive() && !channel.isWritable();
-        if (unstarted.isEmpty() || isExclusiveTaskRunning || awaitsTurn || isBlocked) {
+        if (unstarted.isEmpty() || isExclusiveTaskRunning || hasYielded || isBlocked) {
             return;
         }
         Slot first = unanswered.peek();
@@ -238,19 +238,21 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                 Math.max(
                         first == unstarted.peek() ? 1 : 0,
                         WINDOW - (unanswered.size() - unstarted.size()));
-        Set<LockName> taken = new HashSet<>(keysInUse);
+        Set<LockName> blockedKeys = new HashSet<>(keysInUse);
         for (Slot next : firstUnstarted(room)) {
-            if (next.task == null && System.nanoTime() - turnEndNanos > 0) {
-                awaitsTurn = true;
+            if (next.task == null && System.nanoTime() - sliceEndNanos > 0) {
+                hasYielded = true;
                 Future<?> unused =
-                        channel.eventLoop().schedule(this::nextTurn, 0, TimeUnit.NANOSECONDS);
+                        channel.eventLoop().schedule(this::resume, 0, TimeUnit.NANOSECONDS);
                 return;
             }
             Task task = next.task == null ? parse(next) : next.task;
             next.task = task;
             boolean isReady =
-                    task.runsAlone() ? next == first : Collections.disjoint(taken, task.keys());
-            taken.addAll(task.keys());
+                    task.runsAlone()
+                            ? next == first
+                            : Collections.disjoint(blockedKeys, task.keys());
+            blockedKeys.addAll(task.keys());
             if (isReady && unstarted.remove(next)) {
                 start(next, task);
             }
@@ -266,14 +268,15 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
      */
     private List<Slot> firstUnstarted(int limit) {
         List<Slot> first = new ArrayList<>();
-        for (Iterator<Slot> all = unstarted.iterator(); all.hasNext() && first.size() < limit; ) {
-            first.add(all.next());
+        for (Iterator<Slot> slots = unstarted.iterator();
+                slots.hasNext() && first.size() < limit; ) {
+            first.add(slots.next());
         }
         return first;
     }
 
-    private void nextTurn() {
-        awaitsTurn = false;
+    private void resume() {
+        hasYielded = false;
         advance();
     }
 
@@ -299,17 +302,19 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                                         slot.outage != null && task.needsLeader()
                                                 ? CompletableFuture.failedFuture(slot.outage)
                                                 : started.work().get())
-                        .whenComplete((reply, failure) -> ended(slot, task, reply, failure));
+                        .whenComplete((reply, failure) -> onCompleted(slot, task, reply, failure));
     }
 
-    private void ended(Slot slot, Task task, @Nullable Reply reply, @Nullable Throwable failure) {
+    private void onCompleted(
+            Slot slot, Task task, @Nullable Reply reply, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         isExclusiveTaskRunning &= !task.runsAlone();
         task.keys().forEach(keysInUse::remove);
         slot.isRefused = cause instanceof Refusal;
         slot.reply = cause instanceof Refusal refusal ? task.refusalReply().apply(refusal) : reply;
         if (cause instanceof Refusal refusal && refusal.isTemporary() && slot.outage == null) {
-            // Otherwise each would wait for its own timeout, and run long after its sender gave up.
+            // Fail the queued commands too. Otherwise each would wait for its own timeout, and run
+            // long after its sender gave up.
             unstarted.forEach(waiting -> waiting.outage = refusal);
         }
         if (cause instanceof Refusal refusal && refusal.isByPolicy()) {
@@ -326,7 +331,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         if (slot.reply == null || commands.hasQuit()) {
             slot.isLast = true;
             isEnding = true;
-            // Some may precede this command, and would block the close forever.
+            // An unstarted command may precede this one. It will get no reply, so unless it is
+            // marked as last, it would block the close forever.
             unstarted.forEach(dropped -> dropped.isLast = true);
             unstarted.clear();
         }
@@ -349,7 +355,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         }
         ChannelFuture written = channel.writeAndFlush(out);
         if (isLast) {
-            dropRest();
+            discardRemaining();
             ChannelFuture unused = written.addListener(done -> linger());
         } else {
             if (!channel.config().isAutoRead() && channel.isWritable() && unanswered.isEmpty()) {
@@ -375,7 +381,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     }
 
     /** Discards the remaining commands. Those that have not started never run. */
-    private void dropRest() {
+    private void discardRemaining() {
         isEnding = true;
         unstarted.clear();
         unanswered.forEach(slot -> backlog.remove(slot.size));

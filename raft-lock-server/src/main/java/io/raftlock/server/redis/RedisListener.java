@@ -34,12 +34,12 @@ import java.util.concurrent.TimeUnit;
 /** The port for Redis clients. One thread owns all of its state. */
 public final class RedisListener implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 4_096;
-    private static final int BACKLOG = 1_024;
+    private static final int ACCEPT_BACKLOG = 1_024;
     private static final long SESSION_TTL_MILLIS = 10_000;
     private static final long STOP_MILLIS = 1_000;
 
     /** The error for too many connections, in Redis's exact wording, which libraries recognise. */
-    private static final String FULL = "-ERR max number of clients reached\r\n";
+    private static final String MAX_CLIENTS_ERROR = "-ERR max number of clients reached\r\n";
 
     private final EventLoopGroup loops = Sockets.loops(1, "redis-io");
     private final Backlog backlog = new Backlog();
@@ -47,7 +47,7 @@ public final class RedisListener implements AutoCloseable {
     private final ConnectionLimit limit;
     private final Connector connector;
     private final Commands.Shared shared;
-    private final OpenConnections open;
+    private final OpenConnections openConnections;
     private long lastId;
 
     /**
@@ -58,10 +58,10 @@ public final class RedisListener implements AutoCloseable {
     public RedisListener(NodeConfig nodeConfig, GatewayNode node, @Nullable NodeTls tls) {
         ServerConfig config = nodeConfig.server();
         this.tls = tls == null ? null : tls.redisPort();
-        int connections = config.limits().connections();
+        int maxConnections = config.limits().connections();
         limit =
                 new ConnectionLimit(
-                        Math.min(MAX_CONNECTIONS, connections),
+                        Math.min(MAX_CONNECTIONS, maxConnections),
                         RedisConnection.CLOSED,
                         FileDescriptors.Use.GATEWAY::admit);
         EventLoop loop = loops.next();
@@ -71,10 +71,10 @@ public final class RedisListener implements AutoCloseable {
                         config.session().min().toMillis(),
                         Math.min(config.session().max().toMillis(), SESSION_TTL_MILLIS));
         // Limit the links so that all members together leave the leader room for other clients.
-        int links = Math.max(1, connections / (ProtocolLimits.MAX_MEMBERS + 1));
+        int maxLinks = Math.max(1, maxConnections / (ProtocolLimits.MAX_MEMBERS + 1));
         Upstreams upstreams =
-                new Upstreams(new LeaderSession.Route(node, connector, ttlMillis), links);
-        HostPort own = nodeConfig.advertisedRedisAddress().orElseThrow();
+                new Upstreams(new LeaderSession.Route(node, connector, ttlMillis), maxLinks);
+        HostPort ownAddress = nodeConfig.advertisedRedisAddress().orElseThrow();
         shared =
                 new Commands.Shared(
                         upstreams,
@@ -83,15 +83,15 @@ public final class RedisListener implements AutoCloseable {
                         new Sentinel.Service(
                                 Words.of(config.cluster()),
                                 config.members().size() - 1,
-                                new Master(node, connector, own)),
+                                new Master(node, connector, ownAddress)),
                         nodeConfig.get(ConfigKeys.REDIS_DATABASES));
-        open =
+        openConnections =
                 new OpenConnections(
                         node,
                         connector,
                         upstreams,
                         shared.service().master(),
-                        Math.min(MAX_CONNECTIONS, connections) / 2);
+                        Math.min(MAX_CONNECTIONS, maxConnections) / 2);
     }
 
     public MeterBinder metrics() {
@@ -108,7 +108,7 @@ public final class RedisListener implements AutoCloseable {
         ChannelFuture bound =
                 Sockets.server()
                         .group(loops)
-                        .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                        .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childHandler(new Initializer(this::accept))
                         .bind(address)
@@ -123,7 +123,8 @@ public final class RedisListener implements AutoCloseable {
             if (tls == null) {
                 ChannelFuture unused =
                         channel.writeAndFlush(
-                                Unpooled.copiedBuffer(FULL, StandardCharsets.US_ASCII));
+                                Unpooled.copiedBuffer(
+                                        MAX_CLIENTS_ERROR, StandardCharsets.US_ASCII));
             }
             RedisConnection.CLOSED.close(channel, "all connections are in use");
             return;
@@ -132,8 +133,9 @@ public final class RedisListener implements AutoCloseable {
         Commands commands = new Commands(shared, ++lastId, host, eventsOf(channel));
         RedisConnection connection =
                 new RedisConnection(channel, commands, backlog.new Share(), shared.metrics());
-        open.add(connection);
-        ChannelFuture unused = channel.closeFuture().addListener(closed -> open.remove(connection));
+        openConnections.add(connection);
+        ChannelFuture unused =
+                channel.closeFuture().addListener(closed -> openConnections.remove(connection));
         channel.pipeline()
                 .addLast(
                         tls == null
@@ -156,7 +158,7 @@ public final class RedisListener implements AutoCloseable {
 
             @Override
             public void subscribed() {
-                if (open.subscribed(channel.pipeline().get(RedisConnection.class))) {
+                if (openConnections.subscribed(channel.pipeline().get(RedisConnection.class))) {
                     limit.trust(channel);
                 }
             }
@@ -164,8 +166,9 @@ public final class RedisListener implements AutoCloseable {
     }
 
     /**
-     * Finishes the commands in flight and takes all waits out of their queues, within a second, and
-     * then closes. This needs the leader, so call it while the node still follows or leads.
+     * Waits up to a second for commands in flight to finish and queued acquires to be cancelled,
+     * and then closes the port. Draining needs the leader, so call this while the node is still a
+     * follower or the leader.
      */
     public void drainAndClose() {
         CompletableFuture<Void> drained = new CompletableFuture<>();

@@ -30,34 +30,35 @@ final class RedisMetrics implements MeterBinder {
     private final IntSupplier connections;
 
     /** The prefixes of the reasons that were logged in this interval. */
-    private final Set<String> logged = new HashSet<>();
+    private final Set<String> loggedReasons = new HashSet<>();
 
-    private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
+    private long intervalStartNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
 
     RedisMetrics(IntSupplier connections) {
         this.connections = connections;
     }
 
     /**
-     * Counts and logs a policy refusal. Libraries often swallow errors, so that a job is skipped or
-     * a lock stays until its expiry. Each kind of reason is logged once a minute.
+     * Counts and logs a policy refusal. It is logged because libraries often swallow the error, and
+     * silently skip a job or leave a lock held until it expires. Each kind of reason is logged once
+     * a minute.
      */
-    void refusedByPolicy(String host, Refusal why) {
+    void refusedByPolicy(String host, Refusal refusal) {
         refusedByPolicy.incrementAndGet();
-        if (why instanceof UnsupportedScript) {
+        if (refusal instanceof UnsupportedScript) {
             refusedScripts.incrementAndGet();
         }
         long nowNanos = System.nanoTime();
-        if (nowNanos - warnedNanos >= WARNING_INTERVAL_NANOS) {
-            warnedNanos = nowNanos;
-            logged.clear();
+        if (nowNanos - intervalStartNanos >= WARNING_INTERVAL_NANOS) {
+            intervalStartNanos = nowNanos;
+            loggedReasons.clear();
         }
-        String reason = String.valueOf(why.getMessage()).substring(Refusal.POLICY.length());
-        if (logged.size() < MAX_WARNINGS
-                && logged.add(Words.shown(reason).replaceAll("[0-9].*", ""))) {
+        String reason = String.valueOf(refusal.getMessage()).substring(Refusal.POLICY.length());
+        if (loggedReasons.size() < MAX_WARNINGS
+                && loggedReasons.add(Words.shown(reason).replaceAll("[0-9].*", ""))) {
             LOG.warn(
                     "Redis port: refused a {} of {}: {}",
-                    why instanceof UnsupportedScript ? "script" : "command",
+                    refusal instanceof UnsupportedScript ? "script" : "command",
                     host,
                     OneLine.of(reason));
         }

@@ -1,6 +1,6 @@
 package io.raftlock.server.redis;
 
-/** A command is refused, and has had no effect. The message is the error reply. */
+/** Signals that a command was refused and had no effect. The message is the error reply. */
 class Refusal extends RuntimeException {
     /**
      * The error code for commands that Redis would have accepted. Some clients, such as phpredis,
@@ -19,6 +19,7 @@ class Refusal extends RuntimeException {
         super(error, null, false, false);
     }
 
+    /** Returns the refusal for a command that Redis would have accepted. */
     static Refusal byPolicy(String why) {
         return new Refusal(POLICY + why);
     }

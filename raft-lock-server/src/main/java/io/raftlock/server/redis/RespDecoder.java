@@ -51,7 +51,7 @@ final class RespDecoder extends ByteToMessageDecoder {
             // leave that client hanging.
             throw protocolError("this is the Redis port, and the request is binary");
         } else if (wordsLeft == 0) {
-            begin(readLine(in), out);
+            beginCommand(readLine(in), out);
         } else if (wordBytes == NO_LENGTH) {
             beginWord(readLine(in));
         } else {
@@ -59,12 +59,12 @@ final class RespDecoder extends ByteToMessageDecoder {
         }
     }
 
-    private void begin(@Nullable String line, List<Object> out) {
+    private void beginCommand(@Nullable String line, List<Object> out) {
         if (line == null || line.isBlank()) {
             return;
         }
         if (line.charAt(0) == '*') {
-            wordsLeft = length(line);
+            wordsLeft = parseLength(line);
             commandBytes = 0;
             isSkipping = wordsLeft > MAX_WORDS;
             words = new ArrayList<>();
@@ -90,7 +90,7 @@ final class RespDecoder extends ByteToMessageDecoder {
         if (!line.startsWith("$")) {
             throw protocolError("expected a bulk string");
         }
-        wordBytes = length(line);
+        wordBytes = parseLength(line);
         commandBytes += wordBytes;
         isSkipping |= commandBytes > MAX_COMMAND_BYTES;
     }
@@ -119,7 +119,7 @@ final class RespDecoder extends ByteToMessageDecoder {
         }
     }
 
-    /** Returns the next line without its end, or null if it is incomplete. */
+    /** Returns the next line without its terminator, or null if it is incomplete. */
     private @Nullable String readLine(ByteBuf in) {
         int length = in.bytesBefore(Math.min(in.readableBytes(), MAX_LINE_BYTES), (byte) '\n');
         if (length < 0) {
@@ -133,7 +133,7 @@ final class RespDecoder extends ByteToMessageDecoder {
         return line.endsWith("\r") ? line.substring(0, length - 1) : line;
     }
 
-    private long length(String line) {
+    private long parseLength(String line) {
         int digits = line.length() - 1;
         if (digits < 1 || digits > MAX_DIGITS || !Words.areDigits(line, 1)) {
             throw protocolError("a length is not a number");

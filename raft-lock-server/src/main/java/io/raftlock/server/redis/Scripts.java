@@ -14,13 +14,14 @@ import java.util.function.Function;
 
 /**
  * The parsed scripts of this node by their SHA-1. EVAL scripts have a separate table, so that a
- * client that builds a script for each call does not evict what others have loaded.
+ * client that builds a script for each call does not evict the scripts that others added with
+ * SCRIPT LOAD.
  */
 final class Scripts {
     static final int MAX_PER_TABLE = 256;
 
-    private final Map<String, Lua.Block> loaded = new LinkedHashMap<>(16, 0.75f, true);
-    private final Map<String, Lua.Block> evaluated = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, Lua.Block> loadedScripts = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, Lua.Block> evalScripts = new LinkedHashMap<>(16, 0.75f, true);
 
     static boolean isCall(String upperCase) {
         return upperCase.equals("EVAL") || upperCase.equals("EVALSHA");
@@ -38,13 +39,13 @@ final class Scripts {
         }
         String script = words.get(1);
         int firstArgument = 3 + (int) keyCount;
-        Lua.Block parsed =
+        Lua.Block syntaxTree =
                 words.get(0).equalsIgnoreCase("EVALSHA")
                         ? find(script)
-                        : add(evaluated, hash(script), script);
+                        : add(evalScripts, hash(script), script);
         List<String> keys = words.subList(3, firstArgument);
         List<String> arguments = words.subList(firstArgument, words.size());
-        return branch -> new LuaWalk(branch, keys, arguments).resultOf(parsed);
+        return branch -> new LuaWalk(branch, keys, arguments).resultOf(syntaxTree);
     }
 
     /** Answers SCRIPT. */
@@ -54,7 +55,7 @@ final class Scripts {
             case "LOAD" -> {
                 Words.requireCount(words, 3, 3);
                 String hash = hash(words.get(2));
-                add(loaded, hash, words.get(2));
+                add(loadedScripts, hash, words.get(2));
                 return new Reply.Bulk(hash);
             }
             case "EXISTS" -> {
@@ -81,8 +82,8 @@ final class Scripts {
 
     private Lua.@Nullable Block lookUp(String hash) {
         String lowerCase = hash.toLowerCase(Locale.ROOT);
-        Lua.Block script = loaded.get(lowerCase);
-        return script == null ? evaluated.get(lowerCase) : script;
+        Lua.Block script = loadedScripts.get(lowerCase);
+        return script == null ? evalScripts.get(lowerCase) : script;
     }
 
     private static Lua.Block add(Map<String, Lua.Block> table, String hash, String source) {

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The commands with which one connection finds and follows the master. They need no authentication,
- * since clients have separate credentials for Sentinels.
+ * Handles one connection's Sentinel commands, with which a client discovers and tracks the {@link
+ * Master}. They need no authentication, since clients have separate credentials for Sentinels.
  */
 final class Sentinel {
     private static final String SWITCH_MASTER = "+switch-master";
@@ -32,7 +32,7 @@ final class Sentinel {
     private final Set<String> channels = new LinkedHashSet<>();
 
     /** The master address last known to this connection. */
-    private @Nullable HostPort lastReported;
+    private @Nullable HostPort lastReportedMaster;
 
     Sentinel(Service service) {
         this.service = service;
@@ -82,7 +82,8 @@ final class Sentinel {
                                 .await()
                                 .thenApply(
                                         master -> {
-                                            lastReported = isSubscribed() ? lastReported : master;
+                                            lastReportedMaster =
+                                                    isSubscribed() ? lastReportedMaster : master;
                                             return reply.apply(master);
                                         }));
     }
@@ -96,41 +97,41 @@ final class Sentinel {
     }
 
     /** Handles SUBSCRIBE. Only Sentinel event channels exist; their names start with + or -. */
-    Task subscribe(List<String> words, Runnable subscribed) {
+    Task subscribe(List<String> words, Runnable onSubscribed) {
         Words.requireCount(words, 2, Integer.MAX_VALUE);
-        List<String> wanted = words.subList(1, words.size());
-        if (!wanted.stream().allMatch(Sentinel::isEvent)
-                || Stream.concat(channels.stream(), wanted.stream()).distinct().count()
+        List<String> channelsToAdd = words.subList(1, words.size());
+        if (!channelsToAdd.stream().allMatch(Sentinel::isEventChannel)
+                || Stream.concat(channels.stream(), channelsToAdd.stream()).distinct().count()
                         > MAX_CHANNELS) {
             throw Refusal.notALockCommand(words.get(0));
         }
         return Task.alone(
                 () -> {
                     List<Reply> confirmations = new ArrayList<>();
-                    for (String channel : wanted) {
+                    for (String channel : channelsToAdd) {
                         channels.add(channel);
                         confirmations.add(confirmation("subscribe", new Reply.Bulk(channel)));
                     }
-                    subscribed.run();
+                    onSubscribed.run();
                     return CompletableFuture.completedFuture(new Reply.Several(confirmations));
                 });
     }
 
-    private static boolean isEvent(String channel) {
+    private static boolean isEventChannel(String channel) {
         return (channel.startsWith("+") || channel.startsWith("-"))
                 && channel.length() <= MAX_CHANNEL_BYTES;
     }
 
     Task unsubscribe(List<String> words) {
-        List<String> unwanted =
+        List<String> channelsToRemove =
                 words.size() == 1 ? List.copyOf(channels) : words.subList(1, words.size());
         List<Reply> confirmations = new ArrayList<>();
-        for (String channel : unwanted) {
+        for (String channel : channelsToRemove) {
             channels.remove(channel);
             confirmations.add(confirmation("unsubscribe", new Reply.Bulk(channel)));
         }
         return Task.done(
-                unwanted.isEmpty()
+                channelsToRemove.isEmpty()
                         ? confirmation("unsubscribe", Reply.NIL)
                         : new Reply.Several(confirmations));
     }
@@ -145,17 +146,22 @@ final class Sentinel {
      * and the subscription that follows it counts too.
      */
     @Nullable Reply switchMessage(HostPort master) {
-        HostPort old = lastReported;
-        if (!channels.contains(SWITCH_MASTER) || master.equals(old)) {
+        HostPort oldMaster = lastReportedMaster;
+        if (!channels.contains(SWITCH_MASTER) || master.equals(oldMaster)) {
             return null;
         }
-        lastReported = master;
-        if (old == null) {
+        lastReportedMaster = master;
+        if (oldMaster == null) {
             return null;
         }
         String change =
                 String.join(
-                        " ", service.name(), old.host(), port(old), master.host(), port(master));
+                        " ",
+                        service.name(),
+                        oldMaster.host(),
+                        port(oldMaster),
+                        master.host(),
+                        port(master));
         return new Reply.Push(bulks("message", SWITCH_MASTER, change));
     }
 

@@ -1,6 +1,9 @@
 package io.raftlock.server.redis;
 
-/** A command may or may not have taken effect. RESP has no reply for that. */
+/**
+ * Signals that a command may or may not have taken effect. RESP has no reply for an unknown
+ * outcome, so the connection is closed.
+ */
 final class UnknownOutcome extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,6 @@
 package io.raftlock.server.redis;
 
-/** A script is outside the subset of Lua that the port understands. */
+/** Signals that a script is outside the subset of Lua that the port understands. */
 final class UnsupportedScript extends Refusal {
     private static final long serialVersionUID = 1;
 

@@ -42,7 +42,7 @@ final class Upstream implements LeaderSession.Owner {
      */
     private static final long LAST_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final int MAX_NUMBERS = ProtocolLimits.MAX_UNANSWERED_REQUESTS / 2;
+    private static final int MAX_OUTSTANDING_NUMBERS = ProtocolLimits.MAX_UNANSWERED_REQUESTS / 2;
     private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -60,7 +60,7 @@ final class Upstream implements LeaderSession.Owner {
         /** Is retried in the next session, unless it may have taken effect. */
         WRITE,
         /** Has an effect that ends with the session. */
-        OF_SESSION,
+        SESSION_SCOPED,
         /** Has no waiting caller, so it is retried for as long as the session lives. */
         CLEAN_UP
     }
@@ -95,7 +95,7 @@ final class Upstream implements LeaderSession.Owner {
     private final LongSupplier clockNanos;
     private final LeaderSession session;
     private final InternalLimits limits;
-    private final long keepAliveNanos;
+    private final long keepAliveIntervalNanos;
     private final Set<Call> calls = new LinkedHashSet<>();
     private final TreeSet<Long> unanswered = new TreeSet<>();
 
@@ -107,19 +107,20 @@ final class Upstream implements LeaderSession.Owner {
 
     private long lastNumber;
     private long lastUsedNanos;
-    private long keptAliveNanos;
+    private long lastKeepAliveNanos;
     private long nextConnectNanos;
-    private long unattachedSinceNanos;
+    private long detachedSinceNanos;
 
     Upstream(LeaderSession.Route route, RedisCaller caller, LongSupplier clockNanos) {
         this.clockNanos = clockNanos;
         limits = route.platform().limits();
         lastUsedNanos = clockNanos.getAsLong();
-        keptAliveNanos = lastUsedNanos;
+        lastKeepAliveNanos = lastUsedNanos;
         nextConnectNanos = lastUsedNanos;
-        unattachedSinceNanos = lastUsedNanos;
+        detachedSinceNanos = lastUsedNanos;
         session = new LeaderSession(route, caller, this);
-        keepAliveNanos = TimeUnit.MILLISECONDS.toNanos(route.ttlMillis()) / KEEP_ALIVES_PER_TTL;
+        keepAliveIntervalNanos =
+                TimeUnit.MILLISECONDS.toNanos(route.ttlMillis()) / KEEP_ALIVES_PER_TTL;
     }
 
     /** Completes when the leader has accepted the caller's credentials. */
@@ -158,7 +159,7 @@ final class Upstream implements LeaderSession.Owner {
         return call.result;
     }
 
-    /** Completes the future when that acquire no longer waits. */
+    /** Completes the future when the acquire with the given request number leaves the queue. */
     void watch(long number, CompletableFuture<Boolean> isGranted) {
         if (!isGranted.isDone() && waits.putIfAbsent(number, isGranted) == null) {
             CompletableFuture<Boolean> unused =
@@ -170,16 +171,17 @@ final class Upstream implements LeaderSession.Owner {
      * Cancels an acquire, or releases its hold. If the leader refuses, the whole session is
      * abandoned.
      */
-    void cancel(SessionId sessionId, long acquire) {
-        if (session.is(sessionId)) {
+    void cancel(SessionId sessionId, long acquireNumber) {
+        if (session.hasId(sessionId)) {
             CompletableFuture<Response> unused =
                     ask(
                                     Kind.CLEAN_UP,
                                     (id, number, upTo) ->
-                                            new Request.CancelAcquire(id, number, upTo, acquire))
+                                            new Request.CancelAcquire(
+                                                    id, number, upTo, acquireNumber))
                             .whenComplete(
                                     (answer, failure) -> {
-                                        if (failure != null && session.is(sessionId)) {
+                                        if (failure != null && session.hasId(sessionId)) {
                                             session.abandon();
                                         }
                                     });
@@ -212,7 +214,7 @@ final class Upstream implements LeaderSession.Owner {
             return false;
         }
         connect(nowNanos);
-        if (nowNanos - keptAliveNanos > keepAliveNanos) {
+        if (nowNanos - lastKeepAliveNanos > keepAliveIntervalNanos) {
             keepAlive();
         }
         for (Call call : List.copyOf(calls)) {
@@ -229,22 +231,23 @@ final class Upstream implements LeaderSession.Owner {
 
     private void connect(long nowNanos) {
         if (session.attachedId() != null) {
-            unattachedSinceNanos = nowNanos;
+            detachedSinceNanos = nowNanos;
             session.connect();
         } else if (nowNanos - nextConnectNanos >= 0) {
-            nextConnectNanos = nowNanos + backoffNanos(nowNanos - unattachedSinceNanos);
+            nextConnectNanos = nowNanos + backoffNanos(nowNanos - detachedSinceNanos);
             session.connect();
         }
     }
 
     /** Returns a backoff that grows with the time already spent retrying. */
-    private static long backoffNanos(long nanos) {
-        return Math.max(MIN_BACKOFF_NANOS, Math.min(MAX_BACKOFF_NANOS, nanos / 4));
+    private static long backoffNanos(long elapsedNanos) {
+        return Math.max(MIN_BACKOFF_NANOS, Math.min(MAX_BACKOFF_NANOS, elapsedNanos / 4));
     }
 
     private void keepAlive() {
-        keptAliveNanos = clockNanos.getAsLong();
-        // An acquire that the leader has not seen yet would count as gone.
+        lastKeepAliveNanos = clockNanos.getAsLong();
+        // Skip unanswered acquires: the leader may not have seen them yet, and would report them as
+        // gone.
         limits.pages(
                         waits.keySet().stream()
                                 .filter(number -> !unanswered.contains(number))
@@ -263,7 +266,7 @@ final class Upstream implements LeaderSession.Owner {
             return;
         }
         if (call.number == 0) {
-            if (lastNumber - answeredUpTo() >= MAX_NUMBERS) {
+            if (lastNumber - answeredUpTo() >= MAX_OUTSTANDING_NUMBERS) {
                 call.problem = "too many commands from this host are waiting for the leader";
                 return;
             }
@@ -274,12 +277,13 @@ final class Upstream implements LeaderSession.Owner {
         Request request = call.factory.request(id, call.number, answeredUpTo());
         CompletableFuture<Void> unused =
                 session.ask(markIfFirstAttempt(call, request))
-                        .thenAccept(answer -> answered(call, answer));
+                        .thenAccept(answer -> onResponse(call, answer));
     }
 
     /**
      * Marks a first attempt, which the leader may answer without a log entry. A retry must go
-     * through the log, or it could find its own key and report it as held.
+     * through the log, or it could find the key that an earlier attempt set and report it as held
+     * by someone else.
      */
     private Request markIfFirstAttempt(Call call, Request request) {
         return request instanceof Request.Transact transact
@@ -294,7 +298,7 @@ final class Upstream implements LeaderSession.Owner {
         return unanswered.isEmpty() ? lastNumber : unanswered.first() - 1;
     }
 
-    private void answered(Call call, Response answer) {
+    private void onResponse(Call call, Response answer) {
         call.isInFlight = false;
         if (call.result.isDone()) {
             return;
@@ -340,7 +344,10 @@ final class Upstream implements LeaderSession.Owner {
                         + refused.message());
     }
 
-    /** Ends a call for a reason that says nothing about its earlier attempts. */
+    /**
+     * Fails a call without a definite result from the leader. A write that may have taken effect
+     * fails with {@link UnknownOutcome} instead of the given refusal.
+     */
     private void giveUp(Call call, Refusal why) {
         forget(call);
         boolean isUnknown = call.kind == Kind.WRITE && (call.mayHaveTakenEffect || call.isInFlight);
@@ -362,18 +369,18 @@ final class Upstream implements LeaderSession.Owner {
 
     @Override
     public void ended() {
-        Refusal ended = new Refusal("TRYAGAIN the session of this node has ended: try again");
-        List<Call> lost = new ArrayList<>();
+        Refusal refusal = new Refusal("TRYAGAIN the session of this node has ended: try again");
+        List<Call> failedCalls = new ArrayList<>();
         for (Call call : calls) {
             if (!call.movesToNextSession()) {
-                lost.add(call);
+                failedCalls.add(call);
             }
             call.number = 0;
         }
         unanswered.clear();
-        List<CompletableFuture<Boolean>> waiting = List.copyOf(waits.values());
-        lost.forEach(call -> giveUp(call, ended));
-        waiting.forEach(wait -> wait.completeExceptionally(ended));
+        List<CompletableFuture<Boolean>> pendingWaits = List.copyOf(waits.values());
+        failedCalls.forEach(call -> giveUp(call, refusal));
+        pendingWaits.forEach(wait -> wait.completeExceptionally(refusal));
     }
 
     @Override

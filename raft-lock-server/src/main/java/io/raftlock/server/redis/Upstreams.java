@@ -38,20 +38,20 @@ final class Upstreams {
         if (isDraining) {
             throw stopping();
         }
-        Upstream known = byCaller.get(caller);
-        if (known != null) {
-            return known;
+        Upstream existing = byCaller.get(caller);
+        if (existing != null) {
+            return existing;
         }
         if (byCaller.size() >= maxUpstreams) {
             evictOne();
         }
-        Upstream added = new Upstream(route, caller, platform::nanoTime);
-        byCaller.put(caller, added);
+        Upstream newUpstream = new Upstream(route, caller, platform::nanoTime);
+        byCaller.put(caller, newUpstream);
         if (!isTicking) {
             isTicking = true;
             Future<?> unused = schedule(this::tick, TICK_MILLIS);
         }
-        return added;
+        return newUpstream;
     }
 
     private void evictOne() {
@@ -69,10 +69,10 @@ final class Upstreams {
 
     private void tick() {
         long nowNanos = platform.nanoTime();
-        List<Map.Entry<RedisCaller, Upstream>> all = new ArrayList<>();
-        byCaller.forEach((caller, upstream) -> all.add(Map.entry(caller, upstream)));
+        List<Map.Entry<RedisCaller, Upstream>> entries = new ArrayList<>();
+        byCaller.forEach((caller, upstream) -> entries.add(Map.entry(caller, upstream)));
         try {
-            for (Map.Entry<RedisCaller, Upstream> each : all) {
+            for (Map.Entry<RedisCaller, Upstream> each : entries) {
                 if (!each.getValue().tick(nowNanos)) {
                     byCaller.remove(each.getKey(), each.getValue());
                 }
@@ -116,18 +116,18 @@ final class Upstreams {
      * timeout.
      */
     CompletableFuture<Void> awaitLeader() {
-        CompletableFuture<Void> known = new CompletableFuture<>();
-        awaitLeader(known, platform.nanoTime());
-        return known;
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        awaitLeader(result, platform.nanoTime());
+        return result;
     }
 
-    private void awaitLeader(CompletableFuture<Void> known, long sinceNanos) {
+    private void awaitLeader(CompletableFuture<Void> result, long sinceNanos) {
         if (!route.node().leadership().leaderId().isEmpty()) {
-            known.complete(null);
+            result.complete(null);
         } else if (platform.nanoTime() - sinceNanos > Upstream.TIMEOUT_NANOS) {
-            known.completeExceptionally(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
+            result.completeExceptionally(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
         } else {
-            Future<?> unused = schedule(() -> awaitLeader(known, sinceNanos), TICK_MILLIS);
+            Future<?> unused = schedule(() -> awaitLeader(result, sinceNanos), TICK_MILLIS);
         }
     }
 

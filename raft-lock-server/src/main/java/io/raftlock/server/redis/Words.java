@@ -9,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads the words of a command. Each method throws a {@link Refusal} if a word is invalid. */
+/**
+ * Parses the words of a command: its name and arguments, each with one character per byte. Each
+ * method throws a {@link Refusal} if a word is invalid.
+ */
 final class Words {
     private static final int MAX_DIGITS = 18;
     private static final int MAX_SHOWN = 40;
@@ -33,7 +36,7 @@ final class Words {
                         .formatted(shown(words.get(0)).toLowerCase(Locale.ROOT)));
     }
 
-    /** Whether the text has only ASCII digits from that index on. */
+    /** Whether the text has only ASCII digits from index {@code from} onward. */
     static boolean areDigits(String text, int from) {
         for (int at = from; at < text.length(); at++) {
             if (text.charAt(at) < '0' || text.charAt(at) > '9') {
@@ -59,13 +62,13 @@ final class Words {
     /**
      * Decodes UTF-8.
      *
-     * @param what a description of the word, for the error message
+     * @param description a description of the word, for the error message
      */
-    static String text(String word, String what) {
+    static String text(String word, String description) {
         try {
             return ExactText.decode(word.getBytes(StandardCharsets.ISO_8859_1));
         } catch (CharacterCodingException binary) {
-            throw new Refusal("ERR %s must be UTF-8 text, not binary".formatted(what));
+            throw new Refusal("ERR %s must be UTF-8 text, not binary".formatted(description));
         }
     }
 
@@ -82,6 +85,7 @@ final class Words {
         return new String(value.toArray(), StandardCharsets.ISO_8859_1);
     }
 
+    /** Encodes text as UTF-8, with one character per byte. */
     static String of(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
