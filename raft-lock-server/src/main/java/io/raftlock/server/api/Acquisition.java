@@ -15,15 +15,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
- * One attempt at an acquire: sends it, waits, and settles the outcome. Owned by the API's thread.
+ * One HTTP attempt at an acquire. It sends the request, waits, and then <em>settles</em> the
+ * acquire by either accepting the grant or giving up. Owned by the API's thread.
  *
  * <p>A retry may be in progress at another node, and a cancel also ends a hold, so an attempt that
- * gives up must not cancel a grant that another has reported. Both outcomes therefore use the
- * request's spare number, which the cluster executes only once: giving up sends a cancel of the
- * acquire, and accepting sends a no-op cancel. A keep-alive then reveals which came first.
+ * gives up must not cancel a grant that another attempt has reported. Both ways of settling
+ * therefore use the {@linkplain RequestNumber#spare spare request number}, under which the cluster
+ * executes only one command: giving up cancels the acquire, and accepting sends a no-op cancel. A
+ * keep-alive then reveals which came first.
  *
- * <p>If the caller disconnects or wants to keep its place in the queue, the attempt settles
- * nothing. The leader then gives up in the same way, unless a retry polls the acquire in time.
+ * <p>If the caller disconnects or wants to keep its place in the queue, the attempt leaves the
+ * acquire unsettled. The leader then cancels it with the spare number, unless a retry polls it
+ * within the reconnect grace period.
  */
 final class Acquisition {
     private static final long NO_ACQUIRE = 0;
@@ -45,7 +48,7 @@ final class Acquisition {
     private final boolean keepsPlace;
 
     /** Completes when the wait is over: with true if the lock was granted. */
-    private final CompletableFuture<Boolean> waited = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> waitResult = new CompletableFuture<>();
 
     /** The cluster's reason for ending the wait, or null if it gave none. */
     private @Nullable ApiError refusal;
@@ -66,43 +69,43 @@ final class Acquisition {
     }
 
     CompletableFuture<ObjectNode> run(long waitMillis) {
-        gateway.watch(session, number.value(), this::pushed, waited);
-        Future<?> timeout = gateway.schedule(() -> waited.complete(false), waitMillis);
-        call.abandoned().thenRun(() -> waited.complete(false));
+        gateway.watch(session, number.value(), this::onPush, waitResult);
+        Future<?> timeout = gateway.schedule(() -> waitResult.complete(false), waitMillis);
+        call.abandoned().thenRun(() -> waitResult.complete(false));
         return acquire(waitMillis > 0 || keepsPlace)
-                .exceptionally(this::notAccepted)
+                .exceptionally(this::recoverOrThrow)
                 .thenCompose(this::conclude)
                 .whenComplete(
                         (grant, failure) -> {
                             timeout.cancel(false);
-                            waited.complete(false);
+                            waitResult.complete(false);
                         });
     }
 
-    private Response notAccepted(Throwable failure) {
+    private Response recoverOrThrow(Throwable failure) {
         ApiError error = ApiError.of(failure);
         if (keepsPlace && error.is(ErrorCode.ALREADY_COMPLETED)) {
-            // A long wait can outlast the stored response for its id. A keep-alive reveals its
-            // state.
+            // A long wait can outlast the stored response for its request id. Treat the acquire as
+            // queued until a keep-alive reveals its state.
             return new Response.Queued(0);
         }
         throw error.is(ErrorCode.CANCELLED) ? notHeld() : error;
     }
 
-    private CompletableFuture<Response> acquire(boolean queue) {
+    private CompletableFuture<Response> acquire(boolean mayQueue) {
         return ask(
                 new Request.Acquire(
-                        session.id(), number.value(), number.answeredUpTo(), queue, lock));
+                        session.id(), number.value(), number.answeredUpTo(), mayQueue, lock));
     }
 
-    private CompletableFuture<ObjectNode> conclude(Response first) {
+    private CompletableFuture<ObjectNode> conclude(Response firstResponse) {
         CompletableFuture<Boolean> isGranted = CompletableFuture.completedFuture(true);
-        if (first instanceof Response.Queued) {
-            isGranted = waited;
+        if (firstResponse instanceof Response.Queued) {
+            isGranted = waitResult;
             pollLater();
         }
         return isGranted
-                .thenCompose(this::settleOrPause)
+                .thenCompose(this::settleOrLeave)
                 .exceptionally(
                         failure -> {
                             throw ApiError.of(failure).afterEffect();
@@ -114,9 +117,9 @@ final class Acquisition {
      * Returns the keep-alive response that shows how the acquire was settled, or empty if it was
      * left unsettled.
      */
-    private CompletableFuture<Optional<Response.KeptAlive>> settleOrPause(boolean isGranted) {
+    private CompletableFuture<Optional<Response.KeptAlive>> settleOrLeave(boolean isGranted) {
         if (isGranted && !call.abandoned().isDone()) {
-            return settled(true);
+            return settleAndConfirm(true);
         }
         // The keep-alive detects a grant whose push is late, and restarts the reconnect grace
         // period.
@@ -127,26 +130,26 @@ final class Acquisition {
                             if (!gateway.leaderExpiresAcquires()
                                     || alive.gone().contains(number.value())
                                     || ((isHeld || !keepsPlace) && !call.abandoned().isDone())) {
-                                return settled(isHeld);
+                                return settleAndConfirm(isHeld);
                             }
                             gateway.callerLeft(call.caller(), session, number.value());
                             return CompletableFuture.completedFuture(Optional.empty());
                         });
     }
 
-    private CompletableFuture<Optional<Response.KeptAlive>> settled(boolean isGranted) {
+    private CompletableFuture<Optional<Response.KeptAlive>> settleAndConfirm(boolean isGranted) {
         return settle(isGranted).thenCompose(settled -> keepAlive()).thenApply(Optional::of);
     }
 
-    private void pushed(Response push) {
+    private void onPush(Response push) {
         if (push instanceof Response.Granted granted
                 && granted.grant().number() == number.value()) {
-            waited.complete(true);
+            waitResult.complete(true);
         } else if (push instanceof Response.WaitRefused refused
                 && refused.number() == number.value()) {
-            refused(ApiError.of(refused.why()));
+            onRefused(ApiError.of(refused.why()));
         } else if (push instanceof Response.SessionEnded) {
-            waited.complete(false);
+            waitResult.complete(false);
         }
     }
 
@@ -156,18 +159,18 @@ final class Acquisition {
                 .whenComplete(
                         (answer, failure) -> {
                             if (failure == null) {
-                                waited.complete(false);
+                                waitResult.complete(false);
                             } else {
-                                refused(ApiError.of(failure));
+                                onRefused(ApiError.of(failure));
                             }
                         });
     }
 
-    private void refused(ApiError why) {
+    private void onRefused(ApiError why) {
         if (WAIT_REFUSALS.stream().anyMatch(why::is)) {
             refusal = why;
         }
-        waited.complete(false);
+        waitResult.complete(false);
     }
 
     /**
@@ -181,16 +184,16 @@ final class Acquisition {
     }
 
     private void poll() {
-        if (waited.isDone()) {
+        if (waitResult.isDone()) {
             return;
         }
         keepAlive()
                 .whenComplete(
                         (alive, failure) -> {
                             if (failure != null) {
-                                waited.completeExceptionally(failure);
+                                waitResult.completeExceptionally(failure);
                             } else if (!alive.grants().isEmpty()) {
-                                waited.complete(true);
+                                waitResult.complete(true);
                             } else if (alive.gone().contains(number.value())) {
                                 askWhyGone();
                             } else {

@@ -32,9 +32,9 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
      * Completes if the caller disconnects. Non-null from a request's arrival until its response is
      * written.
      */
-    private @Nullable CompletableFuture<Boolean> abandoned;
+    private @Nullable CompletableFuture<Boolean> disconnected;
 
-    private boolean isLast;
+    private boolean isLastRequest;
     private boolean lacksTls;
 
     ApiConnection(Routes routes, Connections connections, HttpRules rules) {
@@ -56,39 +56,39 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
                 .addListener(
                         closed -> {
                             stopIdleTimer();
-                            if (abandoned != null) {
-                                abandoned.complete(true);
+                            if (disconnected != null) {
+                                disconnected.complete(true);
                             }
                         });
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
-        if (abandoned != null || isLast) {
+        if (disconnected != null || isLastRequest) {
             // A pipelined request. Callers resend unanswered requests when the connection closes.
-            isLast = true;
+            isLastRequest = true;
             rules.acceptNoMore();
             ctx.channel().config().setAutoRead(false);
             return;
         }
         stopIdleTimer();
-        connections.busy(ctx.channel());
+        connections.markBusy(ctx.channel());
         CompletableFuture<Boolean> hangUp = new CompletableFuture<>();
-        abandoned = hangUp;
-        isLast = rules.isLastRequest();
-        ApiError objection = objectionTo(request);
-        if (objection == null) {
+        disconnected = hangUp;
+        isLastRequest = rules.isLastRequest();
+        ApiError error = validate(request);
+        if (error == null) {
             routes.answer(ctx.channel(), request, hangUp)
                     .thenAccept(response -> send(ctx, response));
         } else {
             // Closing in the middle of a large body would reset the connection before the caller
             // reads the error.
-            isLast |= !objection.is(ApiError.Code.TOO_LARGE);
-            send(ctx, Replies.error(objection));
+            isLastRequest |= !error.is(ApiError.Code.TOO_LARGE);
+            send(ctx, Replies.error(error));
         }
     }
 
-    private @Nullable ApiError objectionTo(FullHttpRequest request) {
+    private @Nullable ApiError validate(FullHttpRequest request) {
         if (lacksTls) {
             return new ApiError(
                     ApiError.Code.HTTPS_REQUIRED,
@@ -109,21 +109,21 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         awaitCaller(ctx);
-        HttpUtil.setKeepAlive(response, !isLast);
+        HttpUtil.setKeepAlive(response, !isLastRequest);
         ctx.writeAndFlush(response)
                 .addListener(
                         written -> {
-                            abandoned = null;
+                            disconnected = null;
                             if (!written.isSuccess()) {
                                 ctx.close();
-                            } else if (isLast) {
+                            } else if (isLastRequest) {
                                 LingeringClose.begin(ctx.channel());
                             }
                         });
     }
 
     private void awaitCaller(ChannelHandlerContext ctx) {
-        connections.idle(ctx.channel());
+        connections.markIdle(ctx.channel());
         idleTimer = ctx.executor().schedule(() -> ctx.close(), IDLE_SECONDS, TimeUnit.SECONDS);
     }
 

@@ -48,9 +48,10 @@ public final class ApiListener implements AutoCloseable {
         connections = new Connections(maxConnections);
         EventLoop loop = loops.next();
         connector = new Connector(loop, node.gateway(), tls == null ? null : tls.anonymousLinks());
-        int links = Math.max(1, config.limits().connections() / (ProtocolLimits.MAX_MEMBERS + 1));
+        int maxLinks =
+                Math.max(1, config.limits().connections() / (ProtocolLimits.MAX_MEMBERS + 1));
         // Limit the links so that all gateways together leave room on the leader for other clients.
-        Gateway gateway = new Gateway(connector, new Links(node.gateway(), connector, links));
+        Gateway gateway = new Gateway(connector, new Links(node.gateway(), connector, maxLinks));
         endpoints.addAll(new SessionEndpoints(gateway).all());
         // Keep some connections free for the releases that waiters depend on.
         endpoints.addAll(new LockEndpoints(gateway, maxConnections - maxConnections / 4).all());
@@ -101,7 +102,8 @@ public final class ApiListener implements AutoCloseable {
     }
 
     /**
-     * Closes the port and all connections. Acquires keep their places, for a retry at another node.
+     * Closes the port and all connections. Acquires keep their places in the queues, for a retry at
+     * another node.
      */
     @Override
     public void close() {

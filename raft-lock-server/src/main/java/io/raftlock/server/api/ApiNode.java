@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 public interface ApiNode {
     GatewayNode gateway();
 
-    /** Returns the id of the cluster, and which of its members this node reaches. */
+    /** Returns the id of the cluster, and which of its members this node can reach. */
     CompletableFuture<Response.ClusterView> cluster();
 
-    /** Returns whether the cluster can grant locks. */
+    /** Returns the progress report that shows whether the cluster can grant locks. */
     Response.Progress progress();
 
     /** Returns the activity sampled after the given wall-clock time. */

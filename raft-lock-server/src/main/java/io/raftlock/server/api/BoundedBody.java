@@ -16,42 +16,44 @@ import io.netty.handler.codec.http.TooLongHttpContentException;
  * Aggregates a request body. An oversized body is skipped, and its request is passed on as failed.
  */
 final class BoundedBody extends HttpObjectAggregator {
-    /** A keep-alive for 500 holds with the longest names takes 346 KiB. */
+    /**
+     * The maximum size of a body. A keep-alive for 500 holds with the longest names takes 346 KiB.
+     */
     static final int MAX_BYTES = 384 * 1024;
 
-    private final LargeBodies large;
+    private final LargeBodies largeBodies;
 
-    BoundedBody(LargeBodies large) {
+    BoundedBody(LargeBodies largeBodies) {
         super(MAX_BYTES, true);
-        this.large = large;
+        this.largeBodies = largeBodies;
     }
 
     @Override
     protected void aggregate(FullHttpMessage aggregated, HttpContent content) throws Exception {
         super.aggregate(aggregated, content);
         if (aggregated.content().readableBytes() > LargeBodies.THRESHOLD_BYTES) {
-            large.receiving(ctx().channel());
+            largeBodies.receiving(ctx().channel());
         }
     }
 
     @Override
     protected void finishAggregation(FullHttpMessage aggregated) throws Exception {
-        large.ended(ctx().channel());
+        largeBodies.ended(ctx().channel());
         super.finishAggregation(aggregated);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
-        large.ended(ctx.channel());
+        largeBodies.ended(ctx.channel());
         super.channelInactive(ctx);
     }
 
     @Override
     protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
-        large.ended(ctx.channel());
-        FullHttpRequest failed =
+        largeBodies.ended(ctx.channel());
+        FullHttpRequest failedRequest =
                 new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
-        failed.setDecoderResult(DecoderResult.failure(new TooLongHttpContentException()));
-        ctx.fireChannelRead(failed);
+        failedRequest.setDecoderResult(DecoderResult.failure(new TooLongHttpContentException()));
+        ctx.fireChannelRead(failedRequest);
     }
 }

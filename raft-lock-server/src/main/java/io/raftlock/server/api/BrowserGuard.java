@@ -15,21 +15,21 @@ import java.util.regex.Pattern;
 final class BrowserGuard {
     private static final Pattern AUTHORITY = Pattern.compile("(\\[[^]]+]|[^:]+)(?::[0-9]{1,5})?");
 
-    private final Set<String> hosts = new HashSet<>();
+    private final Set<String> allowedHosts = new HashSet<>();
 
     BrowserGuard(ServerConfig config) {
-        hosts.add("localhost");
-        hosts.addAll(config.apiHosts());
-        config.apiAddress().ifPresent(address -> hosts.add(address.host()));
+        allowedHosts.add("localhost");
+        allowedHosts.addAll(config.apiHosts());
+        config.apiAddress().ifPresent(address -> allowedHosts.add(address.host()));
         for (ServerConfig.Member member : config.members()) {
-            hosts.add(member.client().host());
-            hosts.add(member.raft().host());
+            allowedHosts.add(member.client().host());
+            allowedHosts.add(member.raft().host());
         }
     }
 
     /**
-     * Refuses DNS rebinding, in which a site points its own name at this node. With TLS there is no
-     * need: the node has no certificate for that name.
+     * Refuses DNS rebinding, in which a site points its own name at this node. The check is
+     * unnecessary with TLS, because the node has no certificate for the site's name.
      */
     void requireOwnHost(HttpHeaders headers) {
         if (!headers.contains(HttpHeaderNames.HOST)) {
@@ -42,7 +42,7 @@ final class BrowserGuard {
                     "the request needs a Host header with a host and an optional port");
         }
         String host = authority.group(1).toLowerCase(Locale.ROOT);
-        if (!hosts.contains(host)
+        if (!allowedHosts.contains(host)
                 && !NetUtil.isValidIpV4Address(host)
                 && !NetUtil.isValidIpV6Address(host)) {
             throw new ApiError(
@@ -59,11 +59,11 @@ final class BrowserGuard {
         String host = headers.get(HttpHeaderNames.HOST, "");
         String origin = headers.get(HttpHeaderNames.ORIGIN);
         String site = headers.get("sec-fetch-site", "none");
-        boolean isOwn =
+        boolean isSameOrigin =
                 origin == null
                         || origin.equalsIgnoreCase("http://" + host)
                         || origin.equalsIgnoreCase("https://" + host);
-        if (!isOwn || !(site.equals("none") || site.equals("same-origin"))) {
+        if (!isSameOrigin || !(site.equals("none") || site.equals("same-origin"))) {
             throw new ApiError(
                     ApiError.Code.FOREIGN_ORIGIN,
                     "cross-origin requests are not allowed: call this API from a server");

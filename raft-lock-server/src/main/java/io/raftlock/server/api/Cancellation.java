@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * One attempt at a cancel. The number of an acquire depends on its mode, so the numbers of all
- * modes are covered, whichever mode the caller specified. Owned by the API's thread.
+ * One attempt at a cancel. An acquire's request number depends on its lock mode, so this class
+ * tries the number for every mode, whichever one the caller specified. Owned by the API's thread.
  */
 final class Cancellation {
     private final Gateway gateway;
@@ -32,20 +32,21 @@ final class Cancellation {
     CompletableFuture<Void> run() {
         return findLive()
                 .thenCompose(
-                        live ->
-                                live.isEmpty()
-                                        ? afterEffect(preemptAll())
-                                        : forAll(live, this::cancel));
+                        liveAcquires ->
+                                liveAcquires.isEmpty()
+                                        ? reportFailureAsUnknown(preemptAll())
+                                        : forAll(liveAcquires, this::cancel));
     }
 
     /**
-     * Preempts an acquire that has either ended or not arrived yet. Checks again afterwards,
-     * because it may arrive and be collected in the meantime.
+     * Cancels in advance an acquire that has either ended or not arrived yet. Checks again
+     * afterwards, because in the meantime the acquire may arrive and an {@link Acquisition} may
+     * accept its grant.
      */
     private CompletableFuture<Void> preemptAll() {
         return forAll(acquires, this::preempt)
                 .thenCompose(done -> findLive())
-                .thenCompose(live -> forAll(live, this::cancel));
+                .thenCompose(liveAcquires -> forAll(liveAcquires, this::cancel));
     }
 
     private CompletableFuture<List<RequestNumber>> findLive() {
@@ -69,8 +70,8 @@ final class Cancellation {
     }
 
     /**
-     * Cancels in advance using the acquire's spare number, which keeps the session's stored
-     * responses within their limit.
+     * Cancels in advance using the acquire's {@linkplain RequestNumber#spare spare number}, which
+     * keeps the session's stored responses within their limit.
      */
     private CompletableFuture<Response> preempt(RequestNumber acquire) {
         long answeredUpTo =
@@ -82,7 +83,8 @@ final class Cancellation {
                             if (!error.is(ErrorCode.ALREADY_COMPLETED)) {
                                 throw error;
                             }
-                            // The id is too old for the acquire as well.
+                            // The id has left the retry window, so a late acquire would be refused
+                            // too.
                             return new Response.Done();
                         });
     }
@@ -105,7 +107,7 @@ final class Cancellation {
                 numbers.stream().map(step).toArray(CompletableFuture[]::new));
     }
 
-    private static CompletableFuture<Void> afterEffect(CompletableFuture<Void> steps) {
+    private static CompletableFuture<Void> reportFailureAsUnknown(CompletableFuture<Void> steps) {
         return steps.exceptionally(
                 failure -> {
                     throw ApiError.of(failure).afterEffect();

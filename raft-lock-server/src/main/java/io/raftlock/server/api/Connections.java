@@ -37,13 +37,13 @@ final class Connections {
         return true;
     }
 
-    void idle(Channel channel) {
+    void markIdle(Channel channel) {
         if (open.contains(channel)) {
             idle.add(channel);
         }
     }
 
-    void busy(Channel channel) {
+    void markBusy(Channel channel) {
         idle.remove(channel);
     }
 

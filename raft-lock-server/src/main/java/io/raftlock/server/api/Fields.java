@@ -36,18 +36,18 @@ final class Fields {
     private final JsonNode values;
     private final boolean isQuery;
 
-    private Fields(JsonNode values, boolean isQuery, List<String> known) {
+    private Fields(JsonNode values, boolean isQuery, List<String> allowedFields) {
         this.values = values;
         this.isQuery = isQuery;
         for (Map.Entry<String, JsonNode> field : values.properties()) {
-            if (!known.contains(field.getKey())) {
+            if (!allowedFields.contains(field.getKey())) {
                 throw ApiError.malformed(
                         "found \"%s\", expected %s"
                                 .formatted(
                                         field.getKey(),
-                                        known.isEmpty()
+                                        allowedFields.isEmpty()
                                                 ? "no parameters"
-                                                : "only " + String.join(", ", known)));
+                                                : "only " + String.join(", ", allowedFields)));
             }
         }
     }
@@ -56,24 +56,25 @@ final class Fields {
         return new Fields(Replies.object(), true, List.of());
     }
 
-    static Fields ofBody(byte[] body, List<String> known) {
+    static Fields ofBody(byte[] body, List<String> allowedFields) {
         requireNoByteOrderMark(body);
         try {
             JsonNode values = JSON.readTree(ExactText.decode(body));
             if (!values.isObject()) {
                 throw ApiError.malformed("the body must be a JSON object, such as {}");
             }
-            return new Fields(values, false, known);
+            return new Fields(values, false, allowedFields);
         } catch (CharacterCodingException malformed) {
             throw ApiError.malformed("the body must be UTF-8");
         } catch (JsonProcessingException malformed) {
-            JsonLocation at = malformed.getLocation();
+            JsonLocation location = malformed.getLocation();
             throw ApiError.malformed(
                     "the body must be one JSON object without duplicate fields"
-                            + (at == null
+                            + (location == null
                                     ? ""
                                     : ": see line %d, column %d"
-                                            .formatted(at.getLineNr(), at.getColumnNr())));
+                                            .formatted(
+                                                    location.getLineNr(), location.getColumnNr())));
         }
     }
 
@@ -94,7 +95,7 @@ final class Fields {
      *
      * @param query the query decoded as ISO-8859-1, with one character per byte
      */
-    static Fields ofQuery(QueryStringDecoder query, List<String> known) {
+    static Fields ofQuery(QueryStringDecoder query, List<String> allowedFields) {
         ObjectNode values = Replies.object();
         try {
             for (Map.Entry<String, List<String>> each : query.parameters().entrySet()) {
@@ -109,7 +110,7 @@ final class Fields {
         } catch (CharacterCodingException | IllegalArgumentException malformed) {
             throw ApiError.malformed("the query must be percent-encoded UTF-8");
         }
-        return new Fields(values, true, known);
+        return new Fields(values, true, allowedFields);
     }
 
     boolean has(String field) {
@@ -133,7 +134,7 @@ final class Fields {
 
     /** Returns a string field, after checking that the client protocol can encode it. */
     String text(String field) {
-        String text = anyText(field, required(field));
+        String text = requireString(field, required(field));
         try {
             if (ExactText.encode(text).length > ProtocolLimits.MAX_METADATA_BYTES) {
                 throw invalidField(
@@ -150,16 +151,16 @@ final class Fields {
         return has(field) ? text(field) : defaultValue;
     }
 
-    private static String anyText(String field, JsonNode value) {
+    private static String requireString(String field, JsonNode value) {
         if (!value.isTextual()) {
             throw invalidField(field, "a string");
         }
         return value.textValue();
     }
 
-    String matching(String field, Pattern form, String expected) {
+    String matching(String field, Pattern pattern, String expected) {
         String text = text(field);
-        if (!form.matcher(text).matches()) {
+        if (!pattern.matcher(text).matches()) {
             throw invalidField(field, expected);
         }
         return text;
@@ -170,7 +171,7 @@ final class Fields {
         if (has(field) && (!list.isArray() || list.size() > max)) {
             throw invalidField(field, "a list of at most %d strings".formatted(max));
         }
-        return list.valueStream().map(each -> anyText(field, each)).toList();
+        return list.valueStream().map(each -> requireString(field, each)).toList();
     }
 
     /** Returns an integer field within the inclusive range; {@code min} must not be negative. */
@@ -210,7 +211,7 @@ final class Fields {
 
     LockName name() {
         try {
-            return new LockName(anyText("name", required("name")));
+            return new LockName(requireString("name", required("name")));
         } catch (IllegalArgumentException invalid) {
             throw new ApiError(ErrorCode.INVALID_NAME, String.valueOf(invalid.getMessage()));
         }

@@ -28,17 +28,22 @@ final class Gateway {
     private static final long RETRY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * The backoff starts short, because a leader whose process has exited is replaced immediately.
+     * The initial backoff. It is short because a leader whose process has exited is replaced
+     * immediately.
      */
     private static final long FIRST_RETRY_MILLIS = 20;
 
     private static final long MAX_RETRY_MILLIS = 100;
 
-    /** Leaders that speak this version of the protocol cancel uncollected acquires. */
+    /** The first protocol version whose leaders cancel acquires that are no longer polled. */
     private static final int EXPIRY_VERSION = 3;
 
     private final GatewayPlatform platform;
     private final Links links;
+
+    /**
+     * The push listeners of each session, with the request number of the acquire that each awaits.
+     */
     private final Map<SessionSecret, Map<Consumer<Response>, Long>> watchers = new HashMap<>();
 
     private int leaderVersion;
@@ -79,13 +84,13 @@ final class Gateway {
             long number,
             Consumer<Response> watcher,
             CompletableFuture<?> until) {
-        Map<Consumer<Response>, Long> all =
+        Map<Consumer<Response>, Long> sessionWatchers =
                 watchers.computeIfAbsent(session.secret(), none -> new LinkedHashMap<>());
-        all.put(watcher, number);
+        sessionWatchers.put(watcher, number);
         until.whenComplete(
                 (result, failure) -> {
-                    all.remove(watcher);
-                    if (all.isEmpty()) {
+                    sessionWatchers.remove(watcher);
+                    if (sessionWatchers.isEmpty()) {
                         watchers.remove(session.secret());
                     }
                 });
@@ -162,21 +167,21 @@ final class Gateway {
             }
             try {
                 Link link = links.get(caller, secret, watchers::containsKey);
-                link.welcome().thenAccept(answer -> welcomed(link, answer));
+                link.welcome().thenAccept(answer -> onHandshake(link, answer));
             } catch (RuntimeException failure) {
-                failed(ApiError.of(failure));
+                retryOrFail(ApiError.of(failure));
             }
         }
 
-        private void welcomed(Link link, Response answer) {
+        private void onHandshake(Link link, Response answer) {
             if (answer instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED) {
                 link.close();
-                failed(new ApiError(ApiError.Code.UNAUTHENTICATED, refused.message()));
+                retryOrFail(new ApiError(ApiError.Code.UNAUTHENTICATED, refused.message()));
             } else if (answer instanceof Response.Unknown) {
                 link.close();
-                failed(links.noAnswer());
+                retryOrFail(links.noAnswer());
             } else if (!(answer instanceof Response.Welcome)) {
-                unusable(link, answer);
+                discardLink(link, answer);
             } else if (session == null) {
                 send(link);
             } else {
@@ -187,15 +192,15 @@ final class Gateway {
                                     if (attached instanceof Response.Attached) {
                                         send(link);
                                     } else {
-                                        unusable(link, attached);
+                                        discardLink(link, attached);
                                     }
                                 });
             }
         }
 
-        private void unusable(Link link, Response answer) {
+        private void discardLink(Link link, Response answer) {
             link.close();
-            failed(
+            retryOrFail(
                     answer instanceof Response.Refused refused
                             ? ApiError.of(refused)
                             : Links.noLeader());
@@ -205,11 +210,11 @@ final class Gateway {
             link.ask(request)
                     .thenAccept(
                             answer -> {
-                                if (endsLink(answer) && link.isIdle()) {
+                                if (shouldCloseLink(answer) && link.isIdle()) {
                                     link.close();
                                 }
                                 leaderVersion = link.version();
-                                answered(answer);
+                                onResponse(answer);
                             });
         }
 
@@ -217,29 +222,29 @@ final class Gateway {
          * Returns whether to close the link. A link whose session has ended wastes the caller's
          * quota, and reconnecting after a refusal gets the credentials checked again.
          */
-        private boolean endsLink(Response answer) {
+        private boolean shouldCloseLink(Response answer) {
             return answer instanceof Response.SessionClosed
                     || (answer instanceof Response.Refused refused
                             && (session == null || refused.code() == ErrorCode.SESSION_EXPIRED));
         }
 
-        private void answered(Response answer) {
+        private void onResponse(Response answer) {
             if (answer instanceof Response.Refused refused) {
-                refused(refused);
+                onRefused(refused);
             } else if (answer instanceof Response.NotLeader) {
-                failed(Links.noLeader());
+                retryOrFail(Links.noLeader());
             } else if (answer instanceof Response.Unknown) {
                 mayHaveTakenEffect = !(request instanceof Request.Inspection);
-                failed(Links.noLeader());
+                retryOrFail(Links.noLeader());
             } else {
                 result.complete(answer);
             }
         }
 
-        private void refused(Response.Refused refused) {
+        private void onRefused(Response.Refused refused) {
             if (refused.code() == ErrorCode.BUSY
                     || refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
-                failed(ApiError.of(refused));
+                retryOrFail(ApiError.of(refused));
             } else if (refused.code() == ErrorCode.DENIED && !caller.isUser()) {
                 result.completeExceptionally(
                         new ApiError(ApiError.Code.UNAUTHENTICATED, refused.message()));
@@ -252,7 +257,7 @@ final class Gateway {
          * Retries or fails the request, after an error that does not reveal whether earlier
          * attempts took effect.
          */
-        private void failed(ApiError error) {
+        private void retryOrFail(ApiError error) {
             boolean isTransient = error.is(ApiError.Code.NO_LEADER) || error.is(ErrorCode.BUSY);
             if (isTransient && platform.nanoTime() - beganNanos < RETRY_TIMEOUT_NANOS) {
                 schedule(this::attempt, retryMillis);

@@ -63,26 +63,30 @@ final class HistoryEndpoints {
                         (int) fields.number("limit", 1, MAX_HOLDS, DEFAULT_HOLDS),
                         false);
         return gateway.ask(call.caller(), request)
-                .thenCompose(page -> complete((Response.History) page, call.caller(), request))
+                .thenCompose(
+                        page ->
+                                fillGapsFromOtherNodes(
+                                        (Response.History) page, call.caller(), request))
                 .thenApply(HistoryJson::page);
     }
 
-    private CompletableFuture<Response.History> complete(
+    private CompletableFuture<Response.History> fillGapsFromOtherNodes(
             Response.History page, HttpCaller caller, Request.ReadHistory request) {
         CompletableFuture<Response.History> result = CompletableFuture.completedFuture(page);
         for (String address : HistoryPages.nodesToAsk(page)) {
             // A client certificate cannot be forwarded.
             if (caller.certificateName().isEmpty() && FileDescriptors.Use.GATEWAY.tryTake()) {
                 Link link = connector.toNode(address, caller);
-                CompletableFuture<Response> other =
+                CompletableFuture<Response> otherResponse =
                         link.welcome()
                                 .thenCompose(welcome -> link.ask(request.forFollower()))
                                 .whenComplete((response, failure) -> link.close());
                 result =
                         result.thenCombine(
-                                other,
-                                (own, theirs) ->
-                                        HistoryPages.complete(own, theirs, request.most()));
+                                otherResponse,
+                                (mergedPage, otherPage) ->
+                                        HistoryPages.complete(
+                                                mergedPage, otherPage, request.most()));
             }
         }
         return result;

@@ -13,7 +13,7 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Identifies a hold within its session. The caller stores it, so that no node has to.
+ * Identifies a hold within its session. The caller stores this key, so that no node has to.
  *
  * @param number the acquire's request number, which is also the owner number
  */
@@ -39,7 +39,9 @@ record HoldKey(long number, long token, LockName name) {
                 .encodeToString(bytes.putLong(number).putLong(token).put(lock).array());
     }
 
-    /** Returns the hold as the keep-alive has confirmed it; empty if it has ended. */
+    /**
+     * Returns the hold's state in the keep-alive response as JSON, or empty if the hold has ended.
+     */
     Optional<ObjectNode> in(Response.KeptAlive alive) {
         if (alive.gone().contains(number)) {
             return Optional.empty();

@@ -16,17 +16,17 @@ final class LargeBodies {
     static final int MAX_AT_ONCE = 32;
 
     /** The uploads in progress, oldest first. */
-    private final Set<Channel> receiving = new LinkedHashSet<>();
+    private final Set<Channel> uploads = new LinkedHashSet<>();
 
     void receiving(Channel channel) {
-        if (receiving.add(channel) && receiving.size() > MAX_AT_ONCE) {
-            Channel slowest = receiving.iterator().next();
-            receiving.remove(slowest);
-            slowest.close();
+        if (uploads.add(channel) && uploads.size() > MAX_AT_ONCE) {
+            Channel oldest = uploads.iterator().next();
+            uploads.remove(oldest);
+            oldest.close();
         }
     }
 
     void ended(Channel channel) {
-        receiving.remove(channel);
+        uploads.remove(channel);
     }
 }

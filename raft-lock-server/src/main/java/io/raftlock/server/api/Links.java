@@ -18,8 +18,8 @@ import java.util.concurrent.Future;
 import java.util.function.Predicate;
 
 /**
- * The open links to the leader. Only a cache: any of them can be closed at any time. Owned by the
- * API's thread.
+ * The open links to the leader. This is only a cache: any link can be closed at any time. Owned by
+ * the API's thread.
  */
 final class Links {
     private static final long LEADER_CHECK_MILLIS = 25;
@@ -55,9 +55,9 @@ final class Links {
         Leadership leadership = followLeader();
         watchLeader();
         Key key = new Key(caller, session);
-        Link known = links.get(key);
-        if (known != null) {
-            return known;
+        Link cachedLink = links.get(key);
+        if (cachedLink != null) {
+            return cachedLink;
         }
         if (links.size() >= maxLinks
                 || (!leadership.leading() && !FileDescriptors.Use.CLIENT.tryTake())) {
@@ -92,7 +92,10 @@ final class Links {
         return leadership;
     }
 
-    /** Checks for a leader change while responses are pending. A silent leader closes no link. */
+    /**
+     * Checks for a leader change while responses are pending. Polling is needed because links to an
+     * unresponsive leader stay open.
+     */
     private void watchLeader() {
         if (!isWatching && !platform.isStopping()) {
             isWatching = true;
@@ -108,20 +111,20 @@ final class Links {
         }
     }
 
-    private Optional<Link> oldestIdle(Predicate<SessionSecret> ofSession) {
+    private Optional<Link> oldestIdle(Predicate<SessionSecret> sessionFilter) {
         return links.entrySet().stream()
                 .filter(
                         each ->
                                 each.getKey().session() == null
-                                        || ofSession.test(each.getKey().session()))
+                                        || sessionFilter.test(each.getKey().session()))
                 .map(Map.Entry::getValue)
                 .filter(Link::isIdle)
                 .findFirst();
     }
 
     /**
-     * Returns how many sessions may wait. The remaining links are kept for the releases that they
-     * depend on.
+     * Returns how many sessions may wait. The remaining links are kept for the releases that the
+     * waiting sessions depend on.
      */
     int maxWaitingSessions() {
         return maxLinks - maxLinks / 4;

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 /** Acquires, extends and releases locks. Owned by the API's thread. */
 final class LockEndpoints {
     /**
-     * Waits are bounded because they keep the session alive, even if the caller has silently
-     * disappeared.
+     * The longest wait of one request. Waits are bounded because they keep the session alive, even
+     * if the caller has silently disappeared.
      */
     private static final long MAX_WAIT_MILLIS = 300_000;
 
@@ -25,7 +25,7 @@ final class LockEndpoints {
 
     private final Gateway gateway;
     private final int maxWaiting;
-    private int waiting;
+    private int waitingAcquires;
 
     LockEndpoints(Gateway gateway, int maxWaiting) {
         this.gateway = gateway;
@@ -77,14 +77,14 @@ final class LockEndpoints {
         if (waitMillis == 0) {
             return acquisition.run(0);
         }
-        if (waiting >= maxWaiting || !gateway.hasRoomToWait(session)) {
+        if (waitingAcquires >= maxWaiting || !gateway.hasRoomToWait(session)) {
             throw new ApiError(
                     ErrorCode.BUSY,
                     "%d acquires are waiting at this node, which is its limit: try again, or use another node"
-                            .formatted(waiting));
+                            .formatted(waitingAcquires));
         }
-        waiting++;
-        return acquisition.run(waitMillis).whenComplete((grant, failure) -> waiting--);
+        waitingAcquires++;
+        return acquisition.run(waitMillis).whenComplete((grant, failure) -> waitingAcquires--);
     }
 
     private static String modeName(Fields fields) {

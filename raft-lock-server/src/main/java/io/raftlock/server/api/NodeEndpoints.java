@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * The endpoints that a node serves locally, even without a leader. Like its status and metrics,
- * they need no authentication.
+ * The endpoints that a node serves locally, even without a leader. Like the node's status and
+ * metrics, they need no authentication.
  */
 final class NodeEndpoints {
     static final String HEALTH = "/health";

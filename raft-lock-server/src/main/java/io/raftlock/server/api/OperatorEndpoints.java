@@ -21,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Shows and ends the locks and sessions of others. Needs no session. */
+/**
+ * The endpoints that inspect locks and sessions, and end them by force. The caller needs no
+ * session.
+ */
 final class OperatorEndpoints {
     private static final Logger AUDIT = LoggerFactory.getLogger("io.raftlock.audit");
     private static final int DEFAULT_PAGE = 100;
@@ -153,7 +156,7 @@ final class OperatorEndpoints {
         return gateway.ask(call.caller(), request)
                 .thenApply(
                         done ->
-                                audited(
+                                auditAndReply(
                                         call,
                                         "the forced release of "
                                                 + PrintableText.quoted(name.value())));
@@ -163,7 +166,7 @@ final class OperatorEndpoints {
         SessionId id = sessionId(call, "id");
         String reason = call.fields().text("reason", "");
         return ask(call, secret -> new Request.EndSession(secret, id, reason))
-                .thenApply(done -> audited(call, "the end of session " + id));
+                .thenApply(done -> auditAndReply(call, "the end of session " + id));
     }
 
     private static SessionId sessionId(Call call, String field) {
@@ -180,8 +183,8 @@ final class OperatorEndpoints {
      * Logs the caller's address, because a remote leader's audit log shows only this node's
      * address.
      */
-    private static ObjectNode audited(Call call, String what) {
-        AUDIT.info("{} was asked for over HTTP from {}", what, call.caller().host());
+    private static ObjectNode auditAndReply(Call call, String action) {
+        AUDIT.info("{} was asked for over HTTP from {}", action, call.caller().host());
         return Replies.object();
     }
 }

@@ -4,6 +4,7 @@ import io.raftlock.server.wire.HttpNumbers;
 
 /** The number by which the cluster deduplicates a request; see {@link HttpNumbers}. */
 record RequestNumber(long value) {
+    /** The number of recent request ids that can be retried. */
     static final int WINDOW = HttpNumbers.WINDOW;
 
     /**
@@ -25,10 +26,12 @@ record RequestNumber(long value) {
         return fields.number(field, 1, Integer.MAX_VALUE);
     }
 
+    /** Returns the spare request number, which is reserved for one follow-up command. */
     long spare() {
         return HttpNumbers.spare(value);
     }
 
+    /** Returns the highest request number whose stored response the cluster may discard. */
     long answeredUpTo() {
         return HttpNumbers.answeredUpTo(value);
     }

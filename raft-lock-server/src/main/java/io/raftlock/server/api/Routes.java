@@ -28,19 +28,22 @@ final class Routes {
     private final StaticFiles files = new StaticFiles();
     private final BrowserGuard guard;
 
-    Routes(List<Endpoint> all, BrowserGuard guard) {
+    Routes(List<Endpoint> endpointList, BrowserGuard guard) {
         this.guard = guard;
-        all.forEach(endpoint -> endpoints.put(endpoint.path(), endpoint));
+        endpointList.forEach(endpoint -> endpoints.put(endpoint.path(), endpoint));
     }
 
-    /** Returns the response; never fails. The request is not used after this has returned. */
+    /**
+     * Serves a request. The future never fails, and the request is not used after this method
+     * returns.
+     */
     CompletableFuture<FullHttpResponse> answer(
-            Channel from, FullHttpRequest request, CompletableFuture<Boolean> abandoned) {
-        // For Basic, a browser would open its own dialog over the console's form.
+            Channel channel, FullHttpRequest request, CompletableFuture<Boolean> abandoned) {
+        // On a Basic challenge, a browser would open its own dialog over the console's form.
         String scheme =
                 request.headers().contains(HttpHeaderNames.X_REQUESTED_WITH) ? "Bearer" : "Basic";
         return CompletableFuture.completedFuture(request)
-                .thenCompose(same -> route(from, same, abandoned))
+                .thenCompose(sameRequest -> route(channel, sameRequest, abandoned))
                 .exceptionally(failure -> refusal(ApiError.of(failure), scheme));
     }
 
@@ -54,7 +57,7 @@ final class Routes {
     }
 
     private CompletableFuture<FullHttpResponse> route(
-            Channel from, FullHttpRequest request, CompletableFuture<Boolean> abandoned) {
+            Channel channel, FullHttpRequest request, CompletableFuture<Boolean> abandoned) {
         QueryStringDecoder target =
                 new QueryStringDecoder(
                         request.uri(), StandardCharsets.ISO_8859_1, true, MAX_PARAMETERS, true);
@@ -63,10 +66,10 @@ final class Routes {
         Endpoint endpoint = endpoints.get(target.rawPath());
         if (endpoint != null && endpoint.path().equals(NodeEndpoints.HEALTH)) {
             return method.equals(HttpMethod.GET)
-                    ? probe(endpoint, from, abandoned)
+                    ? probe(endpoint, channel, abandoned)
                     : CompletableFuture.completedFuture(wrongMethod(method, HttpMethod.GET));
         }
-        if (from.pipeline().get(SslHandler.class) == null) {
+        if (channel.pipeline().get(SslHandler.class) == null) {
             guard.requireOwnHost(request.headers());
         }
         if (endpoint == null) {
@@ -79,7 +82,7 @@ final class Routes {
         if (!method.equals(endpoint.method())) {
             return CompletableFuture.completedFuture(wrongMethod(method, endpoint.method()));
         }
-        HttpCaller caller = caller(from, request.headers().get(HttpHeaderNames.AUTHORIZATION));
+        HttpCaller caller = caller(channel, request.headers().get(HttpHeaderNames.AUTHORIZATION));
         return serve(endpoint, new Call(caller, fields(endpoint, request, target), abandoned));
     }
 
@@ -88,8 +91,8 @@ final class Routes {
      * choose their own.
      */
     private static CompletableFuture<FullHttpResponse> probe(
-            Endpoint endpoint, Channel from, CompletableFuture<Boolean> abandoned) {
-        return serve(endpoint, new Call(caller(from, null), Fields.none(), abandoned));
+            Endpoint endpoint, Channel channel, CompletableFuture<Boolean> abandoned) {
+        return serve(endpoint, new Call(caller(channel, null), Fields.none(), abandoned));
     }
 
     private static CompletableFuture<FullHttpResponse> serve(Endpoint endpoint, Call call) {
@@ -98,10 +101,10 @@ final class Routes {
                 .thenApply(body -> Replies.json(HttpResponseStatus.OK, body));
     }
 
-    private static HttpCaller caller(Channel from, @Nullable String authorization) {
+    private static HttpCaller caller(Channel channel, @Nullable String authorization) {
         return HttpCaller.of(
-                ((InetSocketAddress) from.remoteAddress()).getAddress().getHostAddress(),
-                PeerCertificate.commonName(from).orElse(""),
+                ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress(),
+                PeerCertificate.commonName(channel).orElse(""),
                 authorization);
     }
 

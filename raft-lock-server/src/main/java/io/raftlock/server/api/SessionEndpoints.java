@@ -71,10 +71,10 @@ final class SessionEndpoints {
                         fields.text("host", call.caller().host()),
                         fields.number("pid", 0, Long.MAX_VALUE, 0));
         return gateway.ask(call.caller(), new Request.OpenSession(secret, ttlMillis, client))
-                .thenApply(answer -> opened((Response.SessionOpened) answer, secret));
+                .thenApply(answer -> sessionJson((Response.SessionOpened) answer, secret));
     }
 
-    private static ObjectNode opened(Response.SessionOpened opened, SessionSecret secret) {
+    private static ObjectNode sessionJson(Response.SessionOpened opened, SessionSecret secret) {
         return Replies.object()
                 .put("session", new SessionKey(opened.session(), secret, opened.ttlMillis()).text())
                 .put("id", opened.session().toString())
@@ -82,10 +82,11 @@ final class SessionEndpoints {
     }
 
     private CompletableFuture<ObjectNode> keepAlive(Call call) {
-        List<String> texts = call.fields().texts("holds", HttpNumbers.MAX_HOLDS_PER_KEEP_ALIVE);
-        List<HoldKey> holds = texts.stream().map(HoldKey::parse).toList();
+        List<String> encodedHolds =
+                call.fields().texts("holds", HttpNumbers.MAX_HOLDS_PER_KEEP_ALIVE);
+        List<HoldKey> holds = encodedHolds.stream().map(HoldKey::parse).toList();
         SessionKey session = call.fields().session();
-        if (texts.stream().mapToInt(String::length).sum() <= LargeBodies.THRESHOLD_BYTES) {
+        if (encodedHolds.stream().mapToInt(String::length).sum() <= LargeBodies.THRESHOLD_BYTES) {
             return keepAlive(call.caller(), session, holds);
         }
         if (largeKeepAlives >= LargeBodies.MAX_AT_ONCE) {
@@ -102,10 +103,10 @@ final class SessionEndpoints {
             HttpCaller caller, SessionKey session, List<HoldKey> holds) {
         List<Long> numbers = holds.stream().map(HoldKey::number).toList();
         return gateway.keepAlive(caller, session, numbers)
-                .thenApply(alive -> keptAlive(holds, alive));
+                .thenApply(alive -> keepAliveJson(holds, alive));
     }
 
-    private static ObjectNode keptAlive(List<HoldKey> holds, Response.KeptAlive alive) {
+    private static ObjectNode keepAliveJson(List<HoldKey> holds, Response.KeptAlive alive) {
         ObjectNode json = Replies.object();
         ArrayNode held = json.putArray("held");
         ArrayNode lost = json.putArray("lost");

@@ -36,7 +36,9 @@ final class StaticFiles {
                     "yaml",
                     "application/yaml");
 
-    /** Caches only files that exist, so that callers cannot grow it without bound. */
+    /**
+     * The cached files. Misses are not cached, so that callers cannot grow the map without bound.
+     */
     private final Map<String, byte[]> files = new HashMap<>();
 
     Optional<FullHttpResponse> find(String path) {

@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Opens links to the leader. They never present the node's certificate, so a caller has only its
- * own rights. Owned by the gateway's thread.
+ * Opens links to the leader. The links never present the node's certificate, so a caller has only
+ * its own rights. Owned by the gateway's thread.
  */
 public final class Connector implements GatewayPlatform {
     private static final int CONNECT_MILLIS = 1_000;
@@ -38,19 +38,21 @@ public final class Connector implements GatewayPlatform {
     private final EventLoop loop;
     private final GatewayNode node;
     private final @Nullable TlsLinks tls;
-    private final Bootstrap sockets;
-    private final LocalAddress ownPort = new LocalAddress("raft-lock-" + UUID.randomUUID());
+    private final Bootstrap socketBootstrap;
+    private final LocalAddress inProcessAddress =
+            new LocalAddress("raft-lock-" + UUID.randomUUID());
 
     /** The caller behind each in-process link, by the link's local address. */
     private final Map<SocketAddress, GatewayCaller> callers = new HashMap<>();
 
-    private long count;
+    private long localLinkCount;
 
     public Connector(EventLoop loop, GatewayNode node, @Nullable TlsLinks tls) {
         this.loop = loop;
         this.node = node;
         this.tls = tls;
-        sockets = Sockets.client().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
+        socketBootstrap =
+                Sockets.client().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
     }
 
     /**
@@ -62,7 +64,7 @@ public final class Connector implements GatewayPlatform {
                 .group(loop)
                 .channel(LocalServerChannel.class)
                 .childHandler(new Initializer(this::serve))
-                .bind(ownPort)
+                .bind(inProcessAddress)
                 .syncUninterruptibly();
     }
 
@@ -101,32 +103,32 @@ public final class Connector implements GatewayPlatform {
             return toThisNode(caller);
         }
         String address = node.addressOfOther(leadership.leaderId());
-        return address.isEmpty() ? null : to(HostPort.parse(address), caller);
+        return address.isEmpty() ? null : toRemoteNode(HostPort.parse(address), caller);
     }
 
-    /** Opens a link to the node with that client address, whether or not it is the leader. */
+    /** Opens a link to the node with the given client address, whether or not it is the leader. */
     public Link toNode(String address, GatewayCaller caller) {
-        return to(HostPort.parse(address), caller);
+        return toRemoteNode(HostPort.parse(address), caller);
     }
 
     private Link toThisNode(GatewayCaller caller) {
-        count++;
-        LocalAddress from = new LocalAddress(ownPort.id() + "-" + count);
-        callers.put(from, caller);
-        Bootstrap own =
+        localLinkCount++;
+        LocalAddress localAddress = new LocalAddress(inProcessAddress.id() + "-" + localLinkCount);
+        callers.put(localAddress, caller);
+        Bootstrap localBootstrap =
                 new Bootstrap()
                         .channel(LocalChannel.class)
-                        .localAddress(from)
-                        .remoteAddress(ownPort);
-        Link link = link(caller, own, channel -> {});
-        link.onClose(() -> callers.remove(from));
+                        .localAddress(localAddress)
+                        .remoteAddress(inProcessAddress);
+        Link link = link(caller, localBootstrap, channel -> {});
+        link.onClose(() -> callers.remove(localAddress));
         return link;
     }
 
-    private Link to(HostPort leader, GatewayCaller caller) {
+    private Link toRemoteNode(HostPort leader, GatewayCaller caller) {
         return link(
                 caller,
-                sockets.clone().remoteAddress(leader.unresolved()),
+                socketBootstrap.clone().remoteAddress(leader.unresolved()),
                 channel -> {
                     if (tls != null) {
                         tls.secure(channel.pipeline(), leader.host(), leader.port());
@@ -134,13 +136,13 @@ public final class Connector implements GatewayPlatform {
                 });
     }
 
-    private Link link(GatewayCaller caller, Bootstrap leader, Consumer<Channel> secure) {
+    private Link link(GatewayCaller caller, Bootstrap leader, Consumer<Channel> tlsSetup) {
         return new Link(
                 this,
                 caller.login(),
                 (hello, pushes) -> {
                     Connection connection = new Connection(loop, hello, pushes);
-                    CompletableFuture<Response> unused = connection.open(leader, secure);
+                    CompletableFuture<Response> unused = connection.open(leader, tlsSetup);
                     return connection;
                 });
     }

@@ -15,5 +15,6 @@ public interface GatewayCaller {
     /** Returns the common name of the client certificate, or an empty string. */
     String certificateName();
 
+    /** Returns the caller's user name and secret, or null if it gave none. */
     @Nullable Login login();
 }

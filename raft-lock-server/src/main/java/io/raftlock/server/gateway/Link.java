@@ -20,7 +20,10 @@ import java.util.function.Consumer;
  * request gets an answer, at worst {@link Response.Unknown}. Owned by the gateway's thread.
  */
 public final class Link {
-    /** During a rolling upgrade, the leader may be older than this node. */
+    /**
+     * The oldest protocol version offered. During a rolling upgrade, the leader may be older than
+     * this node.
+     */
     private static final int OLDEST_VERSION = 2;
 
     private static final long RESPONSE_TIMEOUT_MILLIS = 3_000;
@@ -30,50 +33,54 @@ public final class Link {
     private final GatewayPlatform platform;
     private final Connection connection;
     private final CompletableFuture<Response> welcome;
-    private Consumer<Response> pushes = push -> {};
-    private @Nullable SessionId attached;
+    private Consumer<Response> pushListener = push -> {};
+    private @Nullable SessionId attachedSession;
     private @Nullable Future<?> idleTimer;
 
     /** Opens the underlying connection asynchronously. */
     public interface Dialer {
-        Connection dial(Request.Hello hello, Consumer<Response> pushes);
+        Connection dial(Request.Hello hello, Consumer<Response> pushListener);
     }
 
     public Link(GatewayPlatform platform, @Nullable Login login, Dialer dialer) {
         this.platform = platform;
         Request.Hello hello =
                 new Request.Hello(OLDEST_VERSION, ProtocolLimits.NEWEST_VERSION, login);
-        connection = dialer.dial(hello, push -> pushes.accept(observe(push)));
-        welcome = await(connection.greeting());
+        connection = dialer.dial(hello, push -> pushListener.accept(observe(push)));
+        welcome = withTimeouts(connection.greeting());
         onClose(this::stopIdleTimer);
     }
 
     public void onPush(Consumer<Response> listener) {
-        pushes = listener;
+        pushListener = listener;
     }
 
-    /** Returns the answer to Hello. */
+    /** Returns the response to the {@link Request.Hello} handshake, which may be a refusal. */
     public CompletableFuture<Response> welcome() {
         return welcome;
     }
 
     public CompletableFuture<Response> attach(SessionId session, SessionSecret secret) {
-        return session.equals(attached)
+        return session.equals(attachedSession)
                 ? CompletableFuture.completedFuture(new Response.Attached(session))
                 : ask(new Request.Attach(session, secret));
     }
 
+    /**
+     * Sends a request and returns its response. A closed link responds with {@link
+     * Response.NotLeader}.
+     */
     public CompletableFuture<Response> ask(Request request) {
         if (!connection.isOpen()) {
             return CompletableFuture.completedFuture(new Response.NotLeader(""));
         }
         return connection.conversation().understands(request)
-                ? await(connection.ask(request))
+                ? withTimeouts(connection.ask(request))
                 : CompletableFuture.completedFuture(Conversation.TOO_OLD);
     }
 
     /** Sets timers that close the link if the response is late or the link stays idle. */
-    private CompletableFuture<Response> await(CompletableFuture<Response> answer) {
+    private CompletableFuture<Response> withTimeouts(CompletableFuture<Response> answer) {
         stopIdleTimer();
         idleTimer = platform.schedule(this::close, IDLE_MILLIS);
         Future<?> timeout = platform.schedule(this::close, RESPONSE_TIMEOUT_MILLIS);
@@ -92,10 +99,10 @@ public final class Link {
 
     /** Tracks which session the leader has attached to this link. */
     private Response observe(Response response) {
-        if (response instanceof Response.Attached now) {
-            attached = now.session();
+        if (response instanceof Response.Attached attached) {
+            attachedSession = attached.session();
         } else if (response instanceof Response.SessionOpened opened) {
-            attached = opened.session();
+            attachedSession = opened.session();
         } else if (response instanceof Response.NotLeader) {
             // The node has dropped the attachment, even if it becomes the leader again.
             close();
@@ -103,10 +110,12 @@ public final class Link {
         return response;
     }
 
+    /** Returns the negotiated protocol version. */
     public int version() {
         return connection.conversation().version();
     }
 
+    /** Returns whether the handshake has ended and no request awaits a response. */
     public boolean isIdle() {
         return welcome.isDone() && connection.conversation().unanswered().isEmpty();
     }
