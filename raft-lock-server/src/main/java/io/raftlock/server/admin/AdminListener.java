@@ -20,7 +20,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/** The HTTP port for health and metrics. One thread is enough for it. */
+/** The HTTP port for health and metrics. It is served by a single thread. */
 public final class AdminListener implements AutoCloseable {
     static final int MAX_CONNECTIONS = 256;
     private static final int IDLE_SECONDS = 30;
@@ -28,7 +28,7 @@ public final class AdminListener implements AutoCloseable {
 
     private final EventLoopGroup loop = Sockets.loops(1, "admin-io");
 
-    /** No connection is ever trusted, because this port does not authenticate. */
+    /** The connection limit. This port does not authenticate, so any connection may be evicted. */
     private final ConnectionLimit limit =
             new ConnectionLimit(
                     MAX_CONNECTIONS, AdminConnection.CLOSED, FileDescriptors.Use.MONITORING::admit);
@@ -72,7 +72,8 @@ public final class AdminListener implements AutoCloseable {
                                 : tls.entrance(PlainRefusal::replaceConnection),
                         new HttpServerCodec(),
                         rules,
-                        // After the decoder, so that partial requests do not count.
+                        // The timeouts follow the decoder, so that a partial request does not count
+                        // as activity.
                         new FirstRequestTimeout(),
                         new ReadTimeoutHandler(IDLE_SECONDS),
                         new AdminConnection(pages, rules));

@@ -45,15 +45,15 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
 
     /** Writes the whole file. Neither flushes nor closes the stream. */
     void write(OutputStream stream) throws IOException {
-        CheckedOutputStream summed = new CheckedOutputStream(stream, new CRC32C());
-        DataOutputStream out = new DataOutputStream(summed);
+        CheckedOutputStream checkedStream = new CheckedOutputStream(stream, new CRC32C());
+        DataOutputStream out = new DataOutputStream(checkedStream);
         out.writeLong(MAGIC);
         out.writeByte(FORMAT);
         out.writeUTF(cluster);
         out.writeLong(taken.toEpochMilli());
         out.writeLong(highestToken);
         SnapshotCodec.write(state, out);
-        new DataOutputStream(stream).writeInt((int) summed.getChecksum().getValue());
+        new DataOutputStream(stream).writeInt((int) checkedStream.getChecksum().getValue());
     }
 
     /**
@@ -81,7 +81,11 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
         return read(name, channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size()));
     }
 
-    /** Checks the first {@link #HEAD_BYTES} bytes, or all if there are fewer. */
+    /**
+     * Checks a file's magic number and format version.
+     *
+     * @param head the first {@link #HEAD_BYTES} bytes of the file, or all of them if it is shorter
+     */
     public static void requireHead(String file, byte[] head) throws BackupException {
         ByteBuffer bytes = ByteBuffer.wrap(head);
         if (head.length < HEAD_BYTES || bytes.getLong(0) != MAGIC) {
@@ -101,9 +105,9 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
 
     private static Backup read(String file, ByteBuffer bytes) throws IOException, BackupException {
         int end = bytes.remaining() - Integer.BYTES;
-        CRC32C sum = new CRC32C();
-        sum.update(bytes.slice(0, end));
-        if (bytes.getInt(end) != (int) sum.getValue()) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes.slice(0, end));
+        if (bytes.getInt(end) != (int) checksum.getValue()) {
             throw incomplete(file, null);
         }
         try (DataInputStream in =
@@ -116,8 +120,9 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
                     Instant.ofEpochMilli(in.readLong()),
                     in.readLong(),
                     SnapshotCodec.read(in, Formats.NEWEST));
-        } catch (FutureFormatException future) {
-            throw new BackupException("%s: %s".formatted(file, future.getMessage()), future);
+        } catch (FutureFormatException newerFormat) {
+            throw new BackupException(
+                    "%s: %s".formatted(file, newerFormat.getMessage()), newerFormat);
         } catch (DamagedSnapshotException damage) {
             throw incomplete(file, damage);
         }

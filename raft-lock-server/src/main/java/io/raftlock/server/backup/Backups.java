@@ -23,14 +23,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Serves backups to operators in parts. Each backup is spooled to a file in the data directory,
- * which is deleted after a minute without reads, or when another backup begins after it has been
- * fully read. A dedicated thread owns the files; requests may come from any thread.
+ * Serves backups to operators in parts. Each backup is spooled to a file in the data directory. The
+ * file is deleted after a minute without reads or, once fully read, when the next backup begins. A
+ * dedicated thread owns the files; requests may come from any thread.
  */
 public final class Backups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
 
-    /** Leaves room in a frame for the other fields of the response. */
+    /**
+     * The maximum size of a part, which leaves room in a frame for the other fields of the
+     * response.
+     */
     static final int PART_BYTES = 60_000;
 
     static final int MAX_OPEN = 4;
@@ -41,8 +44,8 @@ public final class Backups implements AutoCloseable {
     private final SpoolFile.Location location;
     private final Clock clock;
     private final long maxIdleNanos;
-    private final Map<Long, SpoolFile> open = new LinkedHashMap<>();
-    private final ScheduledThreadPoolExecutor thread =
+    private final Map<Long, SpoolFile> openFiles = new LinkedHashMap<>();
+    private final ScheduledThreadPoolExecutor executor =
             new ScheduledThreadPoolExecutor(
                     1,
                     task -> {
@@ -76,12 +79,13 @@ public final class Backups implements AutoCloseable {
      */
     public void read(Request.ReadBackup request, Consumer<Response> answer) {
         if (request.backup() != 0) {
-            onThread(() -> answer.accept(part(request.backup(), request.offset())), answer);
+            runOnBackupThread(
+                    () -> answer.accept(part(request.backup(), request.offset())), answer);
         } else if (log.isLeading()) {
             log.confirmLeadership(
-                    confirmed -> {
-                        if (confirmed) {
-                            onThread(() -> answer.accept(begin()), answer);
+                    isConfirmed -> {
+                        if (isConfirmed) {
+                            runOnBackupThread(() -> answer.accept(begin()), answer);
                         } else {
                             answer.accept(new Response.NotLeader(""));
                         }
@@ -91,9 +95,9 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    private void onThread(Runnable task, Consumer<Response> answer) {
+    private void runOnBackupThread(Runnable task, Consumer<Response> answer) {
         try {
-            thread.execute(task);
+            executor.execute(task);
         } catch (RejectedExecutionException stopping) {
             answer.accept(new Response.NotLeader(""));
         }
@@ -102,8 +106,8 @@ public final class Backups implements AutoCloseable {
     private Response begin() {
         closeIdle();
         // A finished download is kept only in case its last response was lost.
-        open.values().removeIf(SpoolFile::closeIfRead);
-        if (open.size() >= MAX_OPEN) {
+        openFiles.values().removeIf(SpoolFile::closeIfRead);
+        if (openFiles.size() >= MAX_OPEN) {
             return new Response.Refused(
                     ErrorCode.BUSY,
                     "%d backups are being read: wait a minute and try again".formatted(MAX_OPEN));
@@ -113,7 +117,7 @@ public final class Backups implements AutoCloseable {
             SpoolFile file = SpoolFile.write(location, backup::write);
             // Random, so that another node cannot mistake the id for one of its own.
             long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-            open.put(id, file);
+            openFiles.put(id, file);
             closeWhenIdle(id);
             LOG.info(
                     "A backup is being read: {} bytes, with everything up to entry {}",
@@ -131,7 +135,7 @@ public final class Backups implements AutoCloseable {
     }
 
     private Response part(long id, long offset) {
-        SpoolFile file = open.get(id);
+        SpoolFile file = openFiles.get(id);
         if (file == null || offset < 0 || offset > file.length()) {
             return new Response.Refused(ErrorCode.MALFORMED, "this node no longer has that backup");
         }
@@ -148,10 +152,10 @@ public final class Backups implements AutoCloseable {
     }
 
     private void closeWhenIdle(long id) {
-        thread.schedule(
+        executor.schedule(
                 () -> {
                     closeIdle();
-                    if (open.containsKey(id)) {
+                    if (openFiles.containsKey(id)) {
                         closeWhenIdle(id);
                     }
                 },
@@ -160,15 +164,15 @@ public final class Backups implements AutoCloseable {
     }
 
     private void closeIdle() {
-        open.values().removeIf(file -> file.closeIfIdle(maxIdleNanos));
+        openFiles.values().removeIf(file -> file.closeIfIdle(maxIdleNanos));
     }
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
         try {
-            if (thread.awaitTermination(1, TimeUnit.SECONDS)) {
-                open.values().forEach(SpoolFile::close);
+            if (executor.awaitTermination(1, TimeUnit.SECONDS)) {
+                openFiles.values().forEach(SpoolFile::close);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -40,7 +40,7 @@ public final class Founder implements AutoCloseable {
     /**
      * Opens the node's data directory.
      *
-     * @throws NodeStartException if the node is running, or the directory is not its own
+     * @throws NodeStartException if the node is running, or the directory belongs to another node
      */
     public static Founder open(ServerConfig config) throws NodeStartException {
         return open(NodeConfig.of(config));
@@ -73,20 +73,20 @@ public final class Founder implements AutoCloseable {
 
     /**
      * Returns the minimum restore grace period of the new cluster. If the node's current cluster is
-     * still in its own, the full length counts, because the node's next start would have restarted
-     * it.
+     * still in a restore grace period, that period counts in full, because it would have begun
+     * again at the node's next start.
      */
     public long graceMillis(Snapshot copy) throws NodeStartException {
-        long unfinished =
+        long unfinishedGraceMillis =
                 copy.clockMillis() < copy.graceEndMillis()
                         ? Founding.graceMillisOf(
                                 config.dataDir(), config.cluster(), config.nodeId())
                         : 0;
-        return Math.max(FirstState.graceMillis(copy), unfinished);
+        return Math.max(FirstState.graceMillis(copy), unfinishedGraceMillis);
     }
 
     /**
-     * Writes the data directory of the new cluster.
+     * Founds the new cluster by writing this node's data directory.
      *
      * @param copy the last known state of the lost cluster
      * @param epochBase see {@link FirstState#epochBase}
@@ -98,7 +98,7 @@ public final class Founder implements AutoCloseable {
         Member self = member(config.self());
         long tokenLead = Math.max(0, epochBase - FirstState.tokensBefore(Instant.now()));
         Founding founding = Founding.of(self, epochBase, graceMillis, tokenLead);
-        Snapshot first =
+        Snapshot initialState =
                 FirstState.of(
                         copy,
                         epochBase,
@@ -107,7 +107,7 @@ public final class Founder implements AutoCloseable {
                         membership(founding.disk()),
                         graceMillis);
         return directory.replace(
-                new FirstFiles(config.cluster(), self, founding.membershipText(), first));
+                new FirstFiles(config.cluster(), self, founding.membershipText(), initialState));
     }
 
     /**
@@ -125,20 +125,21 @@ public final class Founder implements AutoCloseable {
                     found(Snapshot.EMPTY, FirstState.tokensBefore(Instant.now()), 0);
             return;
         }
-        SavedState saved = read();
-        Membership members = saved.state().membership();
-        long index = FirstState.indexAt(Instant.now(), saved.state().epochBase());
-        boolean isAlone = members.all().size() == 1 && members.voter(config.nodeId()).isPresent();
-        if (isAlone && saved.damage().isEmpty() && index > saved.lastIndex()) {
-            directory.skipTo(index, saved, member(config.self()));
+        SavedState savedState = read();
+        Membership members = savedState.state().membership();
+        long index = FirstState.indexAt(Instant.now(), savedState.state().epochBase());
+        boolean isOnlyMember =
+                members.all().size() == 1 && members.voter(config.nodeId()).isPresent();
+        if (isOnlyMember && savedState.damage().isEmpty() && index > savedState.lastIndex()) {
+            directory.skipTo(index, savedState, member(config.self()));
         }
     }
 
     private Membership membership(String disk) {
-        List<MembershipStep> others = new ArrayList<>();
+        List<MembershipStep> addSteps = new ArrayList<>();
         for (ServerConfig.Member member : config.members()) {
             if (!member.id().equals(config.nodeId())) {
-                others.add(new MembershipStep.Add(record(member, "", others.size() + 1)));
+                addSteps.add(new MembershipStep.Add(record(member, "", addSteps.size() + 1)));
             }
         }
         return new Membership(
@@ -146,7 +147,7 @@ public final class Founder implements AutoCloseable {
                         0,
                         List.of(record(config.self(), disk, 0)),
                         List.of())
-                .withSteps(others);
+                .withSteps(addSteps);
     }
 
     private static MemberRecord record(ServerConfig.Member member, String disk, int incarnation) {

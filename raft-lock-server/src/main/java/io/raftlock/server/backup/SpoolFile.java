@@ -60,9 +60,9 @@ final class SpoolFile implements AutoCloseable {
     }
 
     private static void requireFreeSpace(Location location) throws IOException {
-        long free = Disks.freeBytes(location.directory());
-        if (free < location.spareBytes()) {
-            throw new IOException("only %d MiB are free".formatted(free >> 20));
+        long freeBytes = Disks.freeBytes(location.directory());
+        if (freeBytes < location.spareBytes()) {
+            throw new IOException("only %d MiB are free".formatted(freeBytes >> 20));
         }
     }
 

@@ -9,19 +9,21 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Decides whether a hold is stored, and in which space. Goes by the cluster clock, so that a node
- * which catches up decides like one that kept up. Owned by the history thread.
+ * Decides whether a hold is stored, and in which {@link Space}. It uses the cluster clock, so that
+ * a node that is catching up makes the same decisions as one that kept up. Owned by the history
+ * thread.
  */
 final class Admission {
+    /** The longest duration of a hold that counts as short. */
     static final long SHORT_MILLIS = 1_000;
 
-    /** Holds of one lock in each space, per minute. */
+    /** How many holds per minute one lock may add to each of the lost, long and short spaces. */
     static final int ALLOWANCE = 10;
 
     static final int SHORT_PER_SECOND = 50;
     static final int BUSY_SHORT_PER_SECOND = 20;
 
-    /** A budget saves up for this long. */
+    /** How many seconds of unused rate a {@link Budget} can accumulate. */
     static final int BURST_SECONDS = 10;
 
     private static final int MAX_LOSSES = 32_768;
@@ -30,12 +32,16 @@ final class Admission {
     private static final long FNV_PRIME = 0x100000001b3L;
     private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
 
-    // Locks that share a counter use up each other's allowance, with other partners each minute.
+    // Holds per lock in this minute, indexed by a hash of the name. Locks that collide share an
+    // allowance, but the hash changes every minute.
     private final byte[] lostCounts = new byte[1 << COUNTER_BITS];
     private final byte[] longCounts = new byte[1 << COUNTER_BITS];
     private final byte[] shortCounts = new byte[1 << COUNTER_BITS];
 
-    /** The lowest token of the next hold, by the hash of a name whose hold was lost. */
+    /**
+     * For each lock whose hold was lost, the lowest token that its next hold can have. Keyed by the
+     * hash of the lock's name.
+     */
     private final Map<Long, Long> losses = new LinkedHashMap<>();
 
     private final Budget shortBudget = new Budget(SHORT_PER_SECOND);
@@ -52,25 +58,30 @@ final class Admission {
             Arrays.fill(shortCounts, (byte) 0);
         }
         long hash = hash(hold);
-        if (track(hash, hold)) {
-            return tryCount(lostCounts, hash) ? Space.LOST : Space.OFTEN_LOST;
+        if (trackLoss(hash, hold)) {
+            return tryUseAllowance(lostCounts, hash) ? Space.LOST : Space.OFTEN_LOST;
         }
         if (nowMillis - hold.beganMillis() > SHORT_MILLIS) {
-            return tryCount(longCounts, hash) ? Space.LONG : Space.BUSY;
+            return tryUseAllowance(longCounts, hash) ? Space.LONG : Space.BUSY;
         }
-        if (tryCount(shortCounts, hash) && shortBudget.tryTake(nowMillis)) {
+        if (tryUseAllowance(shortCounts, hash) && shortBudget.tryTake(nowMillis)) {
             return Space.SHORT;
         }
         return busyBudget.tryTake(nowMillis) ? Space.BUSY : null;
     }
 
-    /** Learns which losses still await their next hold, from a hold that was stored earlier. */
+    /**
+     * Replays a stored hold, to rebuild the set of lost holds whose successor has not been seen.
+     */
     void restore(HoldRecord hold) {
-        boolean unused = track(hash(hold), hold);
+        boolean unused = trackLoss(hash(hold), hold);
     }
 
-    /** Returns whether the hold was lost, or is the next one after a loss. */
-    private boolean track(long hash, HoldRecord hold) {
+    /**
+     * Updates {@link #losses}, and returns whether the hold was lost or is its lock's first after a
+     * loss.
+     */
+    private boolean trackLoss(long hash, HoldRecord hold) {
         if (hold.outcome().isLoss()) {
             losses.remove(hash);
             losses.put(hash, hold.firstTokenAfter());
@@ -83,22 +94,25 @@ final class Admission {
         return firstToken != null && hold.token() >= firstToken && losses.remove(hash, firstToken);
     }
 
-    private boolean tryCount(byte[] counts, long hash) {
+    private boolean tryUseAllowance(byte[] counts, long hash) {
         long mixed = (hash ^ (minute * FNV_PRIME)) * GOLDEN_RATIO;
-        int at = (int) (mixed >>> (Long.SIZE - COUNTER_BITS));
-        if (counts[at] >= ALLOWANCE) {
+        int index = (int) (mixed >>> (Long.SIZE - COUNTER_BITS));
+        if (counts[index] >= ALLOWANCE) {
             return false;
         }
-        counts[at]++;
+        counts[index]++;
         return true;
     }
 
-    /** Among millions of names, {@link String#hashCode} would collide. */
+    /**
+     * Returns a 64-bit hash of the lock's name. {@link String#hashCode} would collide among
+     * millions of names.
+     */
     private static long hash(HoldRecord hold) {
         String name = hold.name().value();
         long hash = GOLDEN_RATIO;
-        for (int at = 0; at < name.length(); at++) {
-            hash = (hash ^ name.charAt(at)) * FNV_PRIME;
+        for (int index = 0; index < name.length(); index++) {
+            hash = (hash ^ name.charAt(index)) * FNV_PRIME;
         }
         return hash ^ (hash >>> Integer.SIZE);
     }
@@ -115,11 +129,12 @@ final class Admission {
         }
 
         boolean tryTake(long nowMillis) {
-            long from = Math.max(spentUntilMillis, nowMillis - BURST_SECONDS * SECOND_MILLIS);
-            if (from + costMillis > nowMillis) {
+            long startMillis =
+                    Math.max(spentUntilMillis, nowMillis - BURST_SECONDS * SECOND_MILLIS);
+            if (startMillis + costMillis > nowMillis) {
                 return false;
             }
-            spentUntilMillis = from + costMillis;
+            spentUntilMillis = startMillis + costMillis;
             return true;
         }
     }

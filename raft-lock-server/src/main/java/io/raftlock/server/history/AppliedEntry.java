@@ -9,24 +9,30 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What one log entry did to holds. Filled by the apply thread, then read by the history thread. */
+/**
+ * The effects of one log entry on holds. Filled by the apply thread, then read by the history
+ * thread.
+ */
 final class AppliedEntry {
     final List<HoldRecord> ended = new ArrayList<>(0);
     final List<LockName> granted = new ArrayList<>(0);
+
+    /** The lock name of each failed attempt to acquire. */
     final List<LockName> failed = new ArrayList<>(0);
+
     Command.@Nullable AnnounceClock announcement;
 
-    /** The position of the state before this entry. */
+    /** The log position that the state machine had reached before this entry. */
     long previous;
 
     long position;
     long term;
     long clockMillis;
 
-    /** An estimate of the heap that this keeps alive. */
+    /** The estimated heap size that this object retains. */
     long bytes;
 
-    /** Whether some of the holds that it ended did not fit into the queue. */
+    /** Whether some of the holds that the entry ended did not fit into the {@link EntryQueue}. */
     boolean isTruncated;
 
     boolean concernsHolds() {

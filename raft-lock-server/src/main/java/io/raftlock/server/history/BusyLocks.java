@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Counts the activity of locks over the last minutes. When a table is full, it keeps only the
- * leaders by each measure, so counts can be too low but never too high. Owned by the history
- * thread.
+ * Counts the activity of locks over a sliding window, with one table per time slice. A full table
+ * keeps only the busiest locks by each {@link Measure}, so counts can be too low but never too
+ * high. Owned by the history thread.
  */
 final class BusyLocks {
     static final long WINDOW_MILLIS = 300_000;
     static final int MAX_NAMES = 1_024;
 
-    /** By each measure, when a table is pruned. */
+    /** The maximum number of locks kept for each measure when a table is pruned. */
     static final int KEPT_NAMES = 128;
 
     private static final long SLICE_MILLIS = 30_000;
@@ -39,7 +39,7 @@ final class BusyLocks {
         }
     }
 
-    /** Counts the grants and failed tries of an entry that was appended at that time. */
+    /** Counts the grants and failed tries of an entry that was appended at {@code atMillis}. */
     void count(AppliedEntry entry, long atMillis, long nowMillis) {
         if (atMillis > nowMillis - WINDOW_MILLIS) {
             Map<LockName, Counts> table = table(Math.min(atMillis, nowMillis), nowMillis);
@@ -48,6 +48,7 @@ final class BusyLocks {
         }
     }
 
+    /** Adds to a lock's total waiting time. */
     void waited(LockName name, long millis, long nowMillis) {
         counts(table(nowMillis, nowMillis), name).waitedMillis += millis;
     }
@@ -56,15 +57,18 @@ final class BusyLocks {
         long start = atMillis - atMillis % SLICE_MILLIS;
         Map<LockName, Counts> table = slices.get(start);
         if (table == null) {
-            forgetOld(nowMillis);
+            dropStaleSlices(nowMillis);
             table = new HashMap<>();
             slices.put(start, table);
         }
         return table;
     }
 
-    /** Also forgets the future, in case the wall clock was set back. */
-    private void forgetOld(long nowMillis) {
+    /**
+     * Drops the slices before the window, and any in the future in case the wall clock was set
+     * back.
+     */
+    private void dropStaleSlices(long nowMillis) {
         slices.headMap(nowMillis - WINDOW_MILLIS - SLICE_MILLIS, true).clear();
         slices.tailMap(nowMillis, false).clear();
     }
@@ -83,26 +87,26 @@ final class BusyLocks {
 
     private static void prune(Map<LockName, Counts> table) {
         long grants = threshold(table.values().stream().mapToLong(each -> each.grants).toArray());
-        long failed =
+        long failedTries =
                 threshold(table.values().stream().mapToLong(each -> each.failedTries).toArray());
-        long waited =
+        long waitedMillis =
                 threshold(table.values().stream().mapToLong(each -> each.waitedMillis).toArray());
         table.values()
                 .removeIf(
                         each ->
                                 each.grants <= grants
-                                        && each.failedTries <= failed
-                                        && each.waitedMillis <= waited);
+                                        && each.failedTries <= failedTries
+                                        && each.waitedMillis <= waitedMillis);
     }
 
-    /** Returns a value that at most {@link #KEPT_NAMES} exceed. */
+    /** Returns a value that at most {@link #KEPT_NAMES} of the values exceed. */
     private static long threshold(long[] values) {
         Arrays.sort(values);
         return values[values.length - 1 - KEPT_NAMES];
     }
 
-    List<LockActivity> top(Predicate<LockName> isWanted, Measure by, int most, long nowMillis) {
-        forgetOld(nowMillis);
+    List<LockActivity> top(Predicate<LockName> filter, Measure measure, int limit, long nowMillis) {
+        dropStaleSlices(nowMillis);
         Map<LockName, Counts> sums = new HashMap<>();
         for (Map<LockName, Counts> table : slices.values()) {
             table.forEach(
@@ -116,9 +120,9 @@ final class BusyLocks {
         List<LockActivity> locks = new ArrayList<>();
         sums.forEach((name, sum) -> locks.add(sum.of(name)));
         return locks.stream()
-                .filter(lock -> by.of(lock) > 0 && isWanted.test(lock.name()))
-                .sorted(by.highestFirst())
-                .limit(most)
+                .filter(lock -> measure.of(lock) > 0 && filter.test(lock.name()))
+                .sorted(measure.highestFirst())
+                .limit(limit)
                 .toList();
     }
 }

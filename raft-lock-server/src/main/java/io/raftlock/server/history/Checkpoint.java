@@ -5,13 +5,13 @@ import io.raftlock.protocol.HistoryGap;
 import java.util.List;
 
 /**
- * How far the store has got. Written together with the holds, so that the two agree after a crash.
- * Public only for the codec; its components are part of the store's format.
+ * The recording progress of the store. It is written atomically with the holds, so that the two
+ * agree after a crash. Public only for the codec; its components are part of the store's format.
  *
- * @param clusterId empty while it is unknown
- * @param position of the last entry that was recorded
- * @param term of that entry
- * @param clockMillis of that entry
+ * @param clusterId the id of the cluster, or empty while it is unknown
+ * @param position the log position of the last recorded entry
+ * @param term the term of the last recorded entry
+ * @param clockMillis the cluster time of the last recorded entry
  */
 public record Checkpoint(
         String clusterId,
@@ -25,12 +25,12 @@ public record Checkpoint(
     static final Checkpoint EMPTY = new Checkpoint("", 0, 0, 0, List.of(), List.of(), List.of());
 
     /**
-     * The contents of a {@link Space}.
+     * The storage used by a {@link Space}.
      *
-     * @param bytes of its keys and values, uncompressed
+     * @param bytes the uncompressed size of the space's keys and values
      */
     public record Usage(int code, long bytes) {}
 
-    /** An entry of the {@link WallClock}. */
+    /** The {@link WallClock} offset that applies after the cluster time {@code afterMillis}. */
     public record Offset(long afterMillis, long offsetMillis) {}
 }

@@ -9,14 +9,21 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.LongSupplier;
 
 /**
- * Puts the leader's wall clock into the log, for one term. It does so only while holds begin or
- * end, so an idle cluster writes nothing. Owned by the history thread.
+ * Announces in the log, during one term, the offset between the leader's wall clock and the cluster
+ * clock. It does so only while holds begin or end, so an idle cluster writes nothing. Owned by the
+ * history thread.
  */
 final class ClockAnnouncer {
-    /** Repeated for followers that have skipped the announcement by installing a snapshot. */
+    /**
+     * How often the announcement is repeated, for followers that missed it by installing a
+     * snapshot.
+     */
     private static final long REPEAT_MILLIS = 15_000;
 
-    /** A larger change of the offset means that the wall clock was set. */
+    /**
+     * The largest change in the offset that is ignored. A larger one means that the wall clock was
+     * adjusted.
+     */
     private static final long TOLERANCE_MILLIS = 250;
 
     private final long term;
@@ -24,12 +31,14 @@ final class ClockAnnouncer {
     private final LongSupplier clusterMillis;
     private final LongSupplier epochMillis;
 
-    private Command.@Nullable AnnounceClock current;
+    private Command.@Nullable AnnounceClock announcement;
     private long checkedMillis;
     private long dueMillis;
     private boolean hasActivity;
 
     /**
+     * Creates the announcer for a term.
+     *
      * @param afterMillis the cluster clock at the end of the previous term
      */
     ClockAnnouncer(
@@ -53,31 +62,36 @@ final class ClockAnnouncer {
         hasActivity = true;
     }
 
-    /** Compares the clocks. Returns their relation, or null if it is not known yet. */
+    /**
+     * Measures the offset between the clocks, and returns the announcement for it, or null if the
+     * offset is not known yet.
+     */
     Command.@Nullable AnnounceClock measure() {
-        long before = epochMillis.getAsLong();
+        long wallMillis = epochMillis.getAsLong();
         long nowMillis = clusterMillis.getAsLong();
-        // The process may have been paused between the readings.
-        if (Math.abs(epochMillis.getAsLong() - before) < TOLERANCE_MILLIS / 10) {
-            long offset = before - nowMillis;
-            if (current == null || Math.abs(offset - current.offsetMillis()) > TOLERANCE_MILLIS) {
-                current = new Command.AnnounceClock(checkedMillis, offset);
+        // Discard the measurement if the process was paused between the readings.
+        if (Math.abs(epochMillis.getAsLong() - wallMillis) < TOLERANCE_MILLIS / 10) {
+            long offset = wallMillis - nowMillis;
+            if (announcement == null
+                    || Math.abs(offset - announcement.offsetMillis()) > TOLERANCE_MILLIS) {
+                announcement = new Command.AnnounceClock(checkedMillis, offset);
                 dueMillis = 0;
             }
             checkedMillis = nowMillis;
         }
-        return current;
+        return announcement;
     }
 
     void announceIfDue() {
-        if (current != null
+        if (announcement != null
                 && hasActivity
                 && checkedMillis >= dueMillis
-                && log.read(LockStateMachine::format) >= current.requiredFormat()) {
+                && log.read(LockStateMachine::format) >= announcement.requiredFormat()) {
             hasActivity = false;
             dueMillis = checkedMillis + REPEAT_MILLIS;
-            // Without the announcement, other nodes mark their times as estimates.
-            log.propose(term, current, verdict -> {});
+            // The result is ignored: if the proposal fails, other nodes mark their times as
+            // estimates.
+            log.propose(term, announcement, verdict -> {});
         }
     }
 }

@@ -12,17 +12,22 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The holds that have not ended, of the locks that a query names, at one position of the log.
+ * The current holds of the locks that a query selects, as of one log position.
  *
- * @param isComplete false if a lock has more holders than were looked at
+ * @param isComplete false if the limit on holders was reached, so that some may be missing
  */
 record CurrentHolds(long position, long clockMillis, List<HoldRecord> holds, boolean isComplete) {
     private static final int MAX_HOLDERS = 1_000;
 
-    /** Several locks share a token if they are a set, or were granted together. */
+    /**
+     * The maximum number of locks read for one token. Locks share a token if they form a lock set
+     * or were granted together.
+     */
     private static final int MAX_LOCKS = 32;
 
-    /** Reads the holds of the query's lock, or of the locks that are held with its token. */
+    /**
+     * Reads the holds of the query's lock, or of the locks that are held with the query's token.
+     */
     static CurrentHolds read(LeaderLog log, HistoryQuery query, Predicate<String> isVisible) {
         if (!query.isPrefix()) {
             return read(log, List.of(new LockName(query.name())));

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Passes entries from the apply thread to the history thread. When it is full it drops them, which
- * the {@link Recorder} notices by their positions. It never blocks.
+ * Passes entries from the apply thread to the history thread. The queue never blocks. When full, it
+ * drops entries, which the {@link Recorder} detects as a gap in their positions.
  */
 final class EntryQueue implements HoldObserver {
     static final long CAPACITY_BYTES = 16 << 20;
@@ -25,39 +25,44 @@ final class EntryQueue implements HoldObserver {
 
     private final Queue<AppliedEntry> entries = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
-    private final AtomicLong dropped;
+    private final AtomicLong droppedEntries;
     private final long capacityBytes;
     private final Runnable wakeReader;
 
-    private AppliedEntry current = new AppliedEntry();
+    private AppliedEntry currentEntry = new AppliedEntry();
     private long term;
 
     /**
+     * Creates an empty queue.
+     *
      * @param wakeReader run when the queue begins to fill up
-     * @param dropped counts the entries that were dropped in whole or in part
+     * @param droppedEntries counts the entries that were dropped in whole or in part
      */
-    EntryQueue(long capacityBytes, Runnable wakeReader, AtomicLong dropped) {
+    EntryQueue(long capacityBytes, Runnable wakeReader, AtomicLong droppedEntries) {
         this.capacityBytes = capacityBytes;
         this.wakeReader = wakeReader;
-        this.dropped = dropped;
+        this.droppedEntries = droppedEntries;
     }
 
-    /** The following entries were appended in this term. */
-    void termBegan(long next) {
-        term = next;
+    /** Sets the term of the entries that are applied from now on. */
+    void termBegan(long newTerm) {
+        term = newTerm;
     }
 
     @Override
     public void granted(LockName name) {
-        count(name, current.granted);
+        count(name, currentEntry.granted);
     }
 
     @Override
     public void failed(LockName name) {
-        count(name, current.failed);
+        count(name, currentEntry.failed);
     }
 
-    /** Statistics leave half of the queue to the holds. */
+    /**
+     * Records a name for the statistics, unless the queue is half full. The other half is reserved
+     * for ended holds.
+     */
     private void count(LockName name, List<LockName> names) {
         if (reserve(NAME_BYTES + 2L * name.value().length(), capacityBytes / 2)) {
             names.add(name);
@@ -67,24 +72,24 @@ final class EntryQueue implements HoldObserver {
     @Override
     public void ended(HoldRecord hold) {
         if (reserve(HOLD_BYTES + 2L * hold.textLength(), capacityBytes - ENTRY_BYTES)) {
-            current.ended.add(hold);
+            currentEntry.ended.add(hold);
         } else {
-            current.isTruncated = true;
+            currentEntry.isTruncated = true;
         }
     }
 
     @Override
     public void clockAnnounced(Command.AnnounceClock clock) {
-        current.announcement = clock;
+        currentEntry.announcement = clock;
     }
 
     @Override
     public void entryApplied(long previous, long position, long clockMillis) {
-        AppliedEntry entry = current;
+        AppliedEntry entry = currentEntry;
         boolean fits = reserve(ENTRY_BYTES, capacityBytes);
-        current = new AppliedEntry();
+        currentEntry = new AppliedEntry();
         if (!fits || entry.isTruncated) {
-            dropped.incrementAndGet();
+            droppedEntries.incrementAndGet();
         }
         if (fits) {
             entry.previous = previous;
@@ -100,12 +105,14 @@ final class EntryQueue implements HoldObserver {
     }
 
     private boolean reserve(long bytes, long limitBytes) {
-        boolean fits = queuedBytes.get() + current.bytes + bytes <= limitBytes;
-        current.bytes += fits ? bytes : 0;
+        boolean fits = queuedBytes.get() + currentEntry.bytes + bytes <= limitBytes;
+        currentEntry.bytes += fits ? bytes : 0;
         return fits;
     }
 
-    /** For the history thread. */
+    /**
+     * Removes and returns the oldest entry, or null if there is none. Called by the history thread.
+     */
     @Nullable AppliedEntry poll() {
         AppliedEntry entry = entries.poll();
         if (entry != null) {

@@ -11,59 +11,60 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the store lacks, in times of the cluster clock. To stay bounded it joins gaps, so it may
- * report too much but never too little. Owned by the history thread.
+ * The ranges of the log for which the store lacks holds, with times on the cluster clock. Gaps are
+ * merged to bound their number, so they may overstate what is missing but never understate it.
+ * Owned by the history thread.
  */
 final class Gaps {
     static final int MAX_PER_KIND = 32;
 
-    /** Counts that are closer together than this make one gap. */
-    private static final long JOINED_MILLIS = 60_000;
+    /** Gaps of kind {@link Kind#COUNTED} that are closer together than this are merged. */
+    private static final long MERGE_DISTANCE_MILLIS = 60_000;
 
     private final Map<Kind, List<HistoryGap>> byKind = new EnumMap<>(Kind.class);
 
-    Gaps(List<HistoryGap> saved) {
-        saved.forEach(gap -> of(gap.kind()).add(gap));
+    Gaps(List<HistoryGap> savedGaps) {
+        savedGaps.forEach(gap -> ofKind(gap.kind()).add(gap));
     }
 
     /** Adds a gap that ends no earlier than the others of its kind. */
     void add(HistoryGap gap) {
-        List<HistoryGap> gaps = of(gap.kind());
+        List<HistoryGap> gaps = ofKind(gap.kind());
         gaps.add(gap);
         int last = gaps.size() - 1;
-        if (last > 0 && continues(gaps.get(last - 1), gap)) {
-            join(gaps, last - 1);
+        if (last > 0 && shouldMerge(gaps.get(last - 1), gap)) {
+            mergeWithNext(gaps, last - 1);
         } else if (gaps.size() > MAX_PER_KIND) {
-            join(gaps, closest(gaps));
+            mergeWithNext(gaps, closest(gaps));
         }
     }
 
-    private static boolean continues(HistoryGap earlier, HistoryGap later) {
+    private static boolean shouldMerge(HistoryGap earlier, HistoryGap later) {
         return later.afterPosition() <= earlier.lastPosition()
                 || (later.kind() == Kind.COUNTED
-                        && later.fromMillis() - earlier.toMillis() < JOINED_MILLIS);
+                        && later.fromMillis() - earlier.toMillis() < MERGE_DISTANCE_MILLIS);
     }
 
-    /** Returns the gap with the least time before the next. */
+    /** Returns the index of the gap that is closest in time to its successor. */
     private static int closest(List<HistoryGap> gaps) {
         int closest = 0;
-        for (int at = 1; at < gaps.size() - 1; at++) {
-            closest = distance(gaps, at) < distance(gaps, closest) ? at : closest;
+        for (int index = 1; index < gaps.size() - 1; index++) {
+            closest = distance(gaps, index) < distance(gaps, closest) ? index : closest;
         }
         return closest;
     }
 
-    private static long distance(List<HistoryGap> gaps, int at) {
-        return gaps.get(at + 1).fromMillis() - gaps.get(at).toMillis();
+    private static long distance(List<HistoryGap> gaps, int index) {
+        return gaps.get(index + 1).fromMillis() - gaps.get(index).toMillis();
     }
 
-    private static void join(List<HistoryGap> gaps, int at) {
-        HistoryGap later = gaps.remove(at + 1);
-        gaps.set(at, gaps.get(at).span(later, gaps.get(at).count() + later.count()));
+    private static void mergeWithNext(List<HistoryGap> gaps, int index) {
+        HistoryGap later = gaps.remove(index + 1);
+        gaps.set(index, gaps.get(index).span(later, gaps.get(index).count() + later.count()));
     }
 
     @Nullable HistoryGap last(Kind kind) {
-        List<HistoryGap> gaps = of(kind);
+        List<HistoryGap> gaps = ofKind(kind);
         return gaps.isEmpty() ? null : gaps.get(gaps.size() - 1);
     }
 
@@ -71,7 +72,7 @@ final class Gaps {
         return byKind.values().stream().flatMap(List::stream).toList();
     }
 
-    private List<HistoryGap> of(Kind kind) {
+    private List<HistoryGap> ofKind(Kind kind) {
         return byKind.computeIfAbsent(kind, none -> new ArrayList<>());
     }
 }

@@ -7,11 +7,12 @@ import io.raftlock.protocol.HoldRecord;
 import java.nio.ByteBuffer;
 
 /**
- * The key of a hold in the store: the code of its space, then these components. Keys sort by the
- * end of the hold, and have enough of it that most searches need not read the others' values.
+ * The key of a hold in the store: the code of its {@link Space}, followed by this record's
+ * components. Keys sort in the order in which the holds ended, and carry enough detail for most
+ * searches to skip a non-matching hold without reading its value.
  */
 record HoldKey(HoldRecord.Id id, long token, long lastToken, long endedMillis, String name) {
-    /** The first byte of the index by name, whose values are the keys of holds. */
+    /** The first byte of each key in the index by lock name. The index's values are hold keys. */
     private static final byte INDEX = 9;
 
     private static final int ID_BYTES = Long.BYTES + Integer.BYTES;
@@ -42,7 +43,9 @@ record HoldKey(HoldRecord.Id id, long token, long lastToken, long endedMillis, S
         return new byte[] {space.code};
     }
 
-    /** Returns what the index keys of a lock start with. No name contains a zero byte. */
+    /**
+     * Returns the prefix of a lock's index keys. It ends with a zero byte, which no name contains.
+     */
     static byte[] indexPrefix(String name) {
         byte[] bytes = name.getBytes(UTF_8);
         return ByteBuffer.allocate(bytes.length + 2).put(INDEX).put(bytes).array();

@@ -25,20 +25,23 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Holds in a RocksDB of their own. Changes are collected until {@link #commit}, which writes all or
- * none, and does not sync. Owned by the history thread.
+ * Stores ended holds in a dedicated RocksDB database. Changes are batched until {@link #commit},
+ * which writes them atomically without syncing. Owned by the history thread.
  */
 final class HoldStore implements AutoCloseable {
     private static final byte[] CHECKPOINT = {0};
     private static final long MAX_BUFFER_BYTES = 4 << 20;
     private static final int MAX_OPEN_FILES = 32;
 
-    /** All limits below count in write buffers, of which the store has room for this many. */
+    /**
+     * The minimum ratio of the store's size to its write buffer's size. The other RocksDB size
+     * limits are derived from the buffer's size.
+     */
     private static final int MIN_BUFFERS = 64;
 
     private final Options options;
     private final RocksDB db;
-    private final WriteOptions unsynced = new WriteOptions();
+    private final WriteOptions unsyncedWrites = new WriteOptions();
     private final WriteBatch batch = new WriteBatch();
 
     private HoldStore(Options options, RocksDB db) {
@@ -59,8 +62,8 @@ final class HoldStore implements AutoCloseable {
     }
 
     private static Options options(long bufferBytes) {
-        // RocksDB shares its threads within a process. This store takes at most one of each pool,
-        // so the log keeps the other if the store stalls.
+        // RocksDB's thread pools are shared within a process. This store uses at most one thread of
+        // each, so the Raft log still has one if the store stalls.
         Env.getDefault().incBackgroundThreadsIfNeeded(2, Priority.HIGH);
         Env.getDefault().incBackgroundThreadsIfNeeded(2, Priority.LOW);
         return new Options()
@@ -70,14 +73,16 @@ final class HoldStore implements AutoCloseable {
                 .setTargetFileSizeBase(bufferBytes)
                 .setMaxBytesForLevelBase(2 * bufferBytes)
                 .setLevel0FileNumCompactionTrigger(2)
-                // Deleted holds take space until they are compacted, so writes must wait for that.
+                // Deleted holds take space until they are compacted, so writes must wait for
+                // compaction.
                 .setLevel0SlowdownWritesTrigger(4)
                 .setLevel0StopWritesTrigger(4)
                 .setSoftPendingCompactionBytesLimit(8 * bufferBytes)
                 .setHardPendingCompactionBytesLimit(8 * bufferBytes)
-                // The default puts off files of deletions, which are small and overlap much.
+                // The default priority postpones files of deletions, which are small and overlap
+                // many others.
                 .setCompactionPriority(CompactionPriority.OldestSmallestSeqFirst)
-                // A compaction keeps its input until it is done.
+                // Keep compactions small, because their input stays on disk until they finish.
                 .setMaxCompactionBytes(4 * bufferBytes)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true))
@@ -103,11 +108,13 @@ final class HoldStore implements AutoCloseable {
     private static IOException translate(RocksDBException failure) {
         Status status = failure.getStatus();
         String message = String.valueOf(failure.getMessage());
-        boolean mayPass =
+        boolean mayBeTransient =
                 status != null
                         && status.getCode() == Status.Code.IOError
                         && !message.contains("No such file");
-        return mayPass ? new IOException(message, failure) : new DamagedStoreException(failure);
+        return mayBeTransient
+                ? new IOException(message, failure)
+                : new DamagedStoreException(failure);
     }
 
     private interface Access<T> {
@@ -127,7 +134,7 @@ final class HoldStore implements AutoCloseable {
         return value == null ? Checkpoint.EMPTY : StoreCodec.decode(value, Checkpoint.class);
     }
 
-    /** Returns the bytes that the hold takes, with its index entry. */
+    /** Adds a hold to the batch, and returns its size in bytes, including its index entry. */
     long add(Space space, HoldRecord hold) throws IOException {
         byte[] key = HoldKey.of(space, hold);
         byte[] index = HoldKey.index(hold.name().value(), hold.id());
@@ -153,7 +160,7 @@ final class HoldStore implements AutoCloseable {
         byte[] value = StoreCodec.encode(checkpoint);
         try {
             batch.put(CHECKPOINT, value);
-            db.write(unsynced, batch);
+            db.write(unsyncedWrites, batch);
         } catch (RocksDBException failure) {
             throw translate(failure);
         } finally {
@@ -161,17 +168,23 @@ final class HoldStore implements AutoCloseable {
         }
     }
 
-    /** Returns the committed holds of a space: before that id, or from it on. */
+    /**
+     * Opens a cursor over a space's committed holds, going backward from {@code id} (exclusive) or
+     * forward from it (inclusive).
+     */
     Cursor scan(Space space, HoldRecord.Id id, boolean isBackward) throws IOException {
-        return new Cursor(HoldKey.prefix(space), false, id, isBackward).first();
+        return new Cursor(HoldKey.prefix(space), false, id, isBackward).seekToStart();
     }
 
-    /** Returns the committed holds of a lock: before that id, or from it on. */
+    /**
+     * Opens a cursor over a lock's committed holds, going backward from {@code id} (exclusive) or
+     * forward from it (inclusive).
+     */
     Cursor scan(String name, HoldRecord.Id id, boolean isBackward) throws IOException {
-        return new Cursor(HoldKey.indexPrefix(name), true, id, isBackward).first();
+        return new Cursor(HoldKey.indexPrefix(name), true, id, isBackward).seekToStart();
     }
 
-    /** Moves over holds in the order of their ids. */
+    /** Iterates over holds in the order of their ids. */
     final class Cursor implements AutoCloseable {
         private final RocksIterator iterator = db.newIterator();
         private final byte[] prefix;
@@ -188,7 +201,7 @@ final class HoldStore implements AutoCloseable {
             this.isBackward = isBackward;
         }
 
-        private Cursor first() throws IOException {
+        private Cursor seekToStart() throws IOException {
             byte[] target = HoldKey.withId(prefix, start);
             if (isBackward) {
                 iterator.seekForPrev(target);
@@ -217,10 +230,12 @@ final class HoldStore implements AutoCloseable {
             return StoreCodec.decode(value == null ? new byte[0] : value, HoldRecord.class);
         }
 
-        /** Deletes the current hold of a space, and returns the bytes that it took. */
+        /**
+         * Deletes the current hold, and returns its size in bytes. Only for cursors over a space.
+         */
         long delete() throws IOException {
-            HoldKey deleted = HoldKey.parse(rawKey);
-            byte[] index = HoldKey.index(deleted.name(), deleted.id());
+            HoldKey holdKey = HoldKey.parse(rawKey);
+            byte[] index = HoldKey.index(holdKey.name(), holdKey.id());
             return access(
                     () -> {
                         batch.delete(rawKey);
@@ -241,10 +256,10 @@ final class HoldStore implements AutoCloseable {
         private void load() throws IOException {
             key = null;
             if (iterator.isValid()) {
-                byte[] found = iterator.key();
-                int length = Math.min(found.length, prefix.length);
-                if (Arrays.equals(found, 0, length, prefix, 0, prefix.length)) {
-                    rawKey = isIndex ? iterator.value() : found;
+                byte[] iteratorKey = iterator.key();
+                int length = Math.min(iteratorKey.length, prefix.length);
+                if (Arrays.equals(iteratorKey, 0, length, prefix, 0, prefix.length)) {
+                    rawKey = isIndex ? iterator.value() : iteratorKey;
                     key = HoldKey.parse(rawKey);
                 }
                 return;
@@ -265,11 +280,11 @@ final class HoldStore implements AutoCloseable {
     /** Returns the cursor at the newest hold, or null if all are exhausted. */
     static @Nullable Cursor newest(List<Cursor> cursors) {
         Cursor newest = null;
-        HoldRecord.Id highest = HoldRecord.Id.START;
+        HoldRecord.Id highestId = HoldRecord.Id.START;
         for (Cursor each : cursors) {
-            if (each.key != null && each.key.id().compareTo(highest) > 0) {
+            if (each.key != null && each.key.id().compareTo(highestId) > 0) {
                 newest = each;
-                highest = each.key.id();
+                highestId = each.key.id();
             }
         }
         return newest;
@@ -278,7 +293,7 @@ final class HoldStore implements AutoCloseable {
     @Override
     public void close() {
         batch.close();
-        unsynced.close();
+        unsyncedWrites.close();
         db.close();
         options.close();
     }

@@ -27,69 +27,76 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The history of a node, with the thread that records and searches it. No method but {@link #close}
- * waits for that thread.
+ * A node's history of holds, and the thread that records and searches it. Only {@link #close} waits
+ * for the history thread.
  */
 public final class LockHistory implements AutoCloseable {
-    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long CYCLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long EXPIRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long CLOSE_MILLIS = 1_000;
 
-    /** Shorter than gateways wait, so that they can still ask other nodes. */
-    private static final long ANSWER_MILLIS = 1_500;
+    /**
+     * The timeout of a query. It is shorter than a gateway's, so that the gateway can still ask
+     * other nodes.
+     */
+    private static final long QUERY_TIMEOUT_MILLIS = 1_500;
 
-    private static final int MAX_QUESTIONS = 16;
+    private static final int MAX_QUERIES = 16;
     private static final int MAX_UNLOGGED = 16_384;
     private static final int MAX_BUSIEST = 100;
     private static final int MAX_SAMPLED_QUEUES = 1_000;
 
-    /** A turn that is later than this does not show how long the queues were meanwhile. */
+    /**
+     * The longest period that one sample may cover. A late sample does not show how long the queues
+     * were in the meantime.
+     */
     private static final long MAX_SAMPLE_MILLIS = 1_000;
 
     private static final Response BUSY =
             new Response.Refused(ErrorCode.BUSY, "the node's history is busy: try again");
 
-    /** What the history needs of its node. For use by any thread; nothing here blocks. */
+    /** What the history needs from its node. For use by any thread; nothing here blocks. */
     public interface Node {
         String id();
 
         LeaderLog log();
 
-        /** Returns an empty text while it is unknown. */
+        /** Returns the cluster's id, or an empty string while it is unknown. */
         String clusterId();
 
-        /** Returns the client addresses of the other members that this node reaches. */
+        /** Returns the client addresses of the other members that this node can reach. */
         List<String> otherNodes();
 
-        /** Whether the log may soon need the space that is left. */
+        /** Whether the Raft log may soon need the remaining disk space. */
         boolean isDiskLow();
 
         long clusterMillis();
     }
 
-    private interface Answer {
+    private interface ResponseSupplier {
         Response get() throws IOException;
     }
 
-    private record Question(Answer answer, CompletableFuture<Response> response) {}
+    private record Query(ResponseSupplier supplier, CompletableFuture<Response> response) {}
 
     private final Node node;
     private final Duration retention;
     private final LongSupplier epochMillis;
-    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicLong droppedEntries = new AtomicLong();
     private final Thread thread = new Thread(this::run, "history");
     private final EntryQueue queue =
-            new EntryQueue(EntryQueue.CAPACITY_BYTES, () -> LockSupport.unpark(thread), dropped);
-    private final BlockingQueue<Question> questions = new ArrayBlockingQueue<>(MAX_QUESTIONS);
-    private final BlockingQueue<LockName> unlogged = new ArrayBlockingQueue<>(MAX_UNLOGGED);
+            new EntryQueue(
+                    EntryQueue.CAPACITY_BYTES, () -> LockSupport.unpark(thread), droppedEntries);
+    private final BlockingQueue<Query> queries = new ArrayBlockingQueue<>(MAX_QUERIES);
+    private final BlockingQueue<LockName> unloggedFailures = new ArrayBlockingQueue<>(MAX_UNLOGGED);
     private volatile @Nullable ClockAnnouncer announcer;
     private volatile boolean isClosing;
 
-    // Owned by the thread.
+    // Owned by the history thread.
     private final StoreKeeper keeper;
-    private final BusyLocks busy = new BusyLocks();
-    private long sampledNanos = System.nanoTime();
-    private long expiredNanos = sampledNanos;
+    private final BusyLocks busyLocks = new BusyLocks();
+    private long lastSampleNanos = System.nanoTime();
+    private long lastExpiryNanos = lastSampleNanos;
 
     public LockHistory(
             Node node, Path directory, long sizeBytes, Duration retention, LongSupplier clock) {
@@ -111,74 +118,79 @@ public final class LockHistory implements AutoCloseable {
         return queue;
     }
 
-    /** The following entries were appended in this term. */
+    /** Sets the term of the entries that are applied from now on. */
     public void termBegan(long term) {
         queue.termBegan(term);
     }
 
-    /** This node leads, and its cluster clock runs on from that time. */
+    /**
+     * Called when this node becomes the leader, with the time at which the cluster clock resumes.
+     */
     public void leaderStarted(long term, long clockMillis) {
         announcer =
                 new ClockAnnouncer(term, clockMillis, node.log(), node::clusterMillis, epochMillis);
     }
 
-    /** To be called before the cluster clock stops. */
+    /** Called when this node stops leading. The cluster clock must not have stopped yet. */
     public void leaderStopped() {
         announcer = null;
     }
 
     // -- any thread
 
-    /** Counts a failed try that was answered without a log entry, if there is room for it. */
+    /**
+     * Counts a failed attempt to acquire that was answered without a log entry. Does nothing if too
+     * many are waiting to be counted.
+     */
     public void failedUnlogged(LockName name) {
-        boolean unused = unlogged.offer(name);
+        boolean unused = unloggedFailures.offer(name);
     }
 
     /** Returns how many entries were not recorded, in whole or in part, since the start. */
     public long droppedEntries() {
-        return dropped.get();
+        return droppedEntries.get();
     }
 
     /**
      * Answers a {@link Request.ReadHistory} or {@link Request.ListBusiest} within two seconds.
      *
-     * @param isVisible whether the caller may inspect the lock with that name
+     * @param isVisible whether the caller may inspect the lock with a given name
      */
     public CompletableFuture<Response> ask(Request request, Predicate<String> isVisible) {
         if (request instanceof Request.ReadHistory read) {
             return submit(() -> search(read, isVisible), unavailable());
         }
         Request.ListBusiest list = (Request.ListBusiest) request;
-        Predicate<LockName> isWanted =
+        Predicate<LockName> filter =
                 name -> name.value().startsWith(list.prefix()) && isVisible.test(name.value());
-        int most = Math.max(1, Math.min(MAX_BUSIEST, list.most()));
+        int limit = Math.max(1, Math.min(MAX_BUSIEST, list.most()));
         return submit(
                 () ->
                         new Response.Busiest(
                                 node.id(),
                                 BusyLocks.WINDOW_MILLIS,
-                                busy.top(isWanted, list.by(), most, epochMillis.getAsLong())),
+                                busyLocks.top(filter, list.by(), limit, epochMillis.getAsLong())),
                 BUSY);
     }
 
-    private CompletableFuture<Response> submit(Answer answer, Response ifLate) {
+    private CompletableFuture<Response> submit(ResponseSupplier supplier, Response fallback) {
         CompletableFuture<Response> response = new CompletableFuture<>();
-        questions.removeIf(earlier -> earlier.response().isDone());
-        if (!questions.offer(new Question(answer, response))) {
+        queries.removeIf(earlier -> earlier.response().isDone());
+        if (!queries.offer(new Query(supplier, response))) {
             return CompletableFuture.completedFuture(BUSY);
         }
         LockSupport.unpark(thread);
-        return response.completeOnTimeout(ifLate, ANSWER_MILLIS, TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> ifLate);
+        return response.completeOnTimeout(fallback, QUERY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> fallback);
     }
 
-    /** Returns a page that is one gap, which other nodes can fill. */
+    /** Returns a page that reports the whole history as a gap, which other nodes can fill. */
     private Response unavailable() {
         long position = node.log().read(state -> state.reports().position());
-        HistoryGap all =
+        HistoryGap gap =
                 new HistoryGap(
                         HistoryGap.Kind.NOT_RECORDED, 0, position, 0, epochMillis.getAsLong(), 0);
-        return response(position, new Search.Page(List.of(), List.of(all), HoldRecord.Id.START));
+        return response(position, new Search.Page(List.of(), List.of(gap), HoldRecord.Id.START));
     }
 
     private Response response(long position, Search.Page page) {
@@ -211,64 +223,64 @@ public final class LockHistory implements AutoCloseable {
             boolean isLast = false;
             while (!isLast) {
                 isLast = isClosing;
-                turn();
-                if (!isClosing && questions.isEmpty()) {
-                    LockSupport.parkNanos(TURN_NANOS);
+                runCycle();
+                if (!isClosing && queries.isEmpty()) {
+                    LockSupport.parkNanos(CYCLE_NANOS);
                 }
             }
         }
     }
 
-    private void turn() {
-        Question question = questions.poll();
+    private void runCycle() {
+        Query query = queries.poll();
         try {
             keeper.open(node.clusterId());
             drain();
             countUnlogged();
             sampleQueues();
             expireIfDue();
-            if (question != null && !question.response().isDone()) {
-                question.response().complete(question.answer().get());
+            if (query != null && !query.response().isDone()) {
+                query.response().complete(query.supplier().get());
             }
         } catch (IOException | RuntimeException | VirtualMachineError | LinkageError failure) {
-            if (question != null) {
-                question.response().completeExceptionally(failure);
+            if (query != null) {
+                query.response().completeExceptionally(failure);
             }
             keeper.failed(failure);
         }
     }
 
-    /** Empties the queue, into the store if it can be written. */
+    /** Drains the queue into the store, or drops the entries if the store cannot be written. */
     private void drain() throws IOException {
         Recorder recorder = keeper.current();
         boolean isDiskLow = node.isDiskLow();
-        ClockAnnouncer leader = announcer;
+        ClockAnnouncer activeAnnouncer = announcer;
         long nowMillis = epochMillis.getAsLong();
         long startNanos = System.nanoTime();
         boolean hasRecorded = false;
         for (AppliedEntry entry = queue.poll(); entry != null; entry = queue.poll()) {
             if (recorder == null || isDiskLow) {
-                dropped.incrementAndGet();
+                droppedEntries.incrementAndGet();
             } else {
                 recorder.record(entry);
                 hasRecorded = true;
             }
-            if (leader != null && entry.term == leader.term()) {
-                busy.count(entry, nowMillis, nowMillis);
+            if (activeAnnouncer != null && entry.term == activeAnnouncer.term()) {
+                busyLocks.count(entry, nowMillis, nowMillis);
                 if (entry.concernsHolds()) {
-                    leader.holdsChanged();
+                    activeAnnouncer.holdsChanged();
                 }
             } else if (recorder != null) {
-                busy.count(entry, recorder.clock().toEpoch(entry.clockMillis), nowMillis);
+                busyLocks.count(entry, recorder.clock().toEpoch(entry.clockMillis), nowMillis);
             }
-            // Questions must get their turn even if entries arrive as fast as they are recorded.
-            if (!isClosing && System.nanoTime() - startNanos > TURN_NANOS) {
+            // Queries must be served even if entries arrive as fast as they are recorded.
+            if (!isClosing && System.nanoTime() - startNanos > CYCLE_NANOS) {
                 LockSupport.unpark(thread);
                 break;
             }
         }
-        if (leader != null) {
-            announceClock(leader, recorder);
+        if (activeAnnouncer != null) {
+            announceClock(activeAnnouncer, recorder);
         }
         if (recorder != null && hasRecorded) {
             recorder.commit();
@@ -278,51 +290,57 @@ public final class LockHistory implements AutoCloseable {
         }
     }
 
-    private void announceClock(ClockAnnouncer leader, @Nullable Recorder recorder) {
-        Command.AnnounceClock clock = leader.measure();
-        if (clock != null && leader.equals(announcer)) {
+    private void announceClock(ClockAnnouncer activeAnnouncer, @Nullable Recorder recorder) {
+        Command.AnnounceClock clock = activeAnnouncer.measure();
+        if (clock != null && activeAnnouncer.equals(announcer)) {
             if (recorder != null) {
-                // Without the log, which takes no announcement while its format is held.
+                // Apply the offset directly, because a log that is kept at an older format accepts
+                // no announcements.
                 recorder.clock().learn(clock);
             }
-            leader.announceIfDue();
+            activeAnnouncer.announceIfDue();
         }
     }
 
     private void countUnlogged() {
         AppliedEntry tries = new AppliedEntry();
-        if (unlogged.drainTo(tries.failed) > 0) {
+        if (unloggedFailures.drainTo(tries.failed) > 0) {
             long nowMillis = epochMillis.getAsLong();
-            busy.count(tries, nowMillis, nowMillis);
+            busyLocks.count(tries, nowMillis, nowMillis);
         }
     }
 
-    /** The waiting time of a lock is the length of its queue, summed over time. */
+    /**
+     * Samples the lengths of the wait queues. The waiting time of a lock is the length of its
+     * queue, summed over time.
+     */
     private void sampleQueues() {
         long nowNanos = System.nanoTime();
-        if (nowNanos - sampledNanos < TURN_NANOS) {
+        if (nowNanos - lastSampleNanos < CYCLE_NANOS) {
             return;
         }
         long millis =
-                Math.min(MAX_SAMPLE_MILLIS, TimeUnit.NANOSECONDS.toMillis(nowNanos - sampledNanos));
-        sampledNanos = nowNanos;
+                Math.min(
+                        MAX_SAMPLE_MILLIS,
+                        TimeUnit.NANOSECONDS.toMillis(nowNanos - lastSampleNanos));
+        lastSampleNanos = nowNanos;
         Map<LockName, Integer> queues =
                 node.log().read(state -> state.reports().queueLengths(MAX_SAMPLED_QUEUES));
         long nowMillis = epochMillis.getAsLong();
-        queues.forEach((name, length) -> busy.waited(name, length * millis, nowMillis));
+        queues.forEach((name, length) -> busyLocks.waited(name, length * millis, nowMillis));
     }
 
     private void expireIfDue() throws IOException {
         Recorder recorder = keeper.current();
-        if (recorder != null && System.nanoTime() - expiredNanos > EXPIRY_NANOS) {
-            expiredNanos = System.nanoTime();
+        if (recorder != null && System.nanoTime() - lastExpiryNanos > EXPIRY_INTERVAL_NANOS) {
+            lastExpiryNanos = System.nanoTime();
             recorder.expire(epochMillis.getAsLong() - retention.toMillis());
         }
     }
 
     private Response search(Request.ReadHistory request, Predicate<String> isVisible)
             throws IOException {
-        CurrentHolds current =
+        CurrentHolds currentHolds =
                 request.cursor().equals(HoldRecord.Id.OPEN)
                         ? CurrentHolds.read(node.log(), request.query(), isVisible)
                         : CurrentHolds.read(node.log(), List.of());
@@ -331,7 +349,7 @@ public final class LockHistory implements AutoCloseable {
         return recorder == null
                 ? unavailable()
                 : response(
-                        current.position(),
-                        new Search(recorder, node.log(), request, isVisible, current).run());
+                        currentHolds.position(),
+                        new Search(recorder, node.log(), request, isVisible, currentHolds).run());
     }
 }

@@ -13,11 +13,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Logs lost holds, within limits. Owned by the apply thread. */
+/** Logs lost holds, at a limited rate. Owned by the apply thread. */
 public final class LossLog {
     static final int LINES_PER_MINUTE = 100;
 
-    /** So that one session with many locks does not hide the losses of others. */
+    /**
+     * The limit per session and minute, so that a session with many locks does not hide the losses
+     * of others.
+     */
     static final int LINES_PER_SESSION = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(LossLog.class);
@@ -28,6 +31,7 @@ public final class LossLog {
     private long minuteBeganNanos;
     private boolean hasOmitted;
 
+    /** Logs a lost hold, unless a rate limit has been reached. */
     public void lost(HoldRecord hold, long nowNanos) {
         if (lines == 0 || nowNanos - minuteBeganNanos >= MINUTE_NANOS) {
             minuteBeganNanos = nowNanos;

@@ -14,12 +14,13 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 
 /**
- * Writes applied entries to an open store, and keeps it within its limits. After any failure it
- * must be closed. Owned by the history thread.
+ * Writes applied entries to an open store, and keeps the store within its limits. The recorder must
+ * be closed after any failure. Owned by the history thread.
  *
- * <p>Each entry names the position before it. One at or below the recorder's position is a replay,
- * and is skipped. One that does not follow on from it leaves a gap, whether the cause was a full
- * queue, a full disk, a crash, an installed snapshot or a discarded store.
+ * <p>An entry at or below the recorder's position is a replay, and is skipped. Each entry also
+ * carries its predecessor's position. If that differs from the recorder's, a gap is recorded,
+ * whether the cause was a full queue, a full disk, a crash, an installed snapshot or a discarded
+ * store.
  */
 final class Recorder implements AutoCloseable {
     /** Bounds the memory of a batch, and the time for which eviction keeps the queue waiting. */
@@ -38,30 +39,31 @@ final class Recorder implements AutoCloseable {
     private long position;
     private long term;
     private long clockMillis;
-    private int uncommitted;
+    private int uncommittedChanges;
 
     private Recorder(HoldStore store, long sizeBytes) throws IOException {
         this.store = store;
-        // The rest is for RocksDB's log, and for deleted holds that await compaction.
+        // Half of the size is reserved for RocksDB's log, and for deleted holds that await
+        // compaction.
         usableBytes = sizeBytes / 2;
-        Checkpoint saved = store.checkpoint();
-        clusterId = saved.clusterId();
-        position = saved.position();
-        term = saved.term();
-        clockMillis = saved.clockMillis();
-        gaps = new Gaps(saved.gaps());
-        clock = new WallClock(saved.offsets());
+        Checkpoint checkpoint = store.checkpoint();
+        clusterId = checkpoint.clusterId();
+        position = checkpoint.position();
+        term = checkpoint.term();
+        clockMillis = checkpoint.clockMillis();
+        gaps = new Gaps(checkpoint.gaps());
+        clock = new WallClock(checkpoint.offsets());
         for (Space space : Space.values()) {
             usedBytes.put(
                     space,
-                    saved.usage().stream()
+                    checkpoint.usage().stream()
                             .filter(usage -> usage.code() == space.code)
                             .mapToLong(Checkpoint.Usage::bytes)
                             .sum());
         }
-        try (HoldStore.Cursor lost = store.scan(Space.LOST, oldest(Space.LOST), false)) {
-            for (; lost.key() != null; lost.advance()) {
-                admission.restore(lost.hold());
+        try (HoldStore.Cursor lostHolds = store.scan(Space.LOST, scanStart(Space.LOST), false)) {
+            for (; lostHolds.key() != null; lostHolds.advance()) {
+                admission.restore(lostHolds.hold());
             }
         }
     }
@@ -84,7 +86,7 @@ final class Recorder implements AutoCloseable {
         return clock;
     }
 
-    /** Ties the store to a cluster. Returns false if it belongs to another. */
+    /** Ties the store to a cluster. Returns false if the store belongs to another cluster. */
     boolean claimFor(String id) {
         if (clusterId.isEmpty()) {
             clusterId = id;
@@ -92,13 +94,16 @@ final class Recorder implements AutoCloseable {
         return id.isEmpty() || clusterId.equals(id);
     }
 
-    /** Returns the gaps of a state at that position and time. */
+    /**
+     * Returns all gaps, including the range not yet recorded up to the state machine's given
+     * position and cluster time.
+     */
     List<HistoryGap> gapsUpTo(long statePosition, long stateMillis) {
-        List<HistoryGap> all = new ArrayList<>(gaps.all());
+        List<HistoryGap> allGaps = new ArrayList<>(gaps.all());
         if (position < statePosition) {
-            all.add(unrecorded(position, statePosition, stateMillis));
+            allGaps.add(unrecordedGap(position, statePosition, stateMillis));
         }
-        return all;
+        return allGaps;
     }
 
     void record(AppliedEntry entry) throws IOException {
@@ -106,8 +111,8 @@ final class Recorder implements AutoCloseable {
             return;
         }
         if (entry.previous != position || entry.isTruncated) {
-            long last = entry.isTruncated ? entry.position : entry.previous;
-            gaps.add(unrecorded(position, last, entry.clockMillis));
+            long lastPosition = entry.isTruncated ? entry.position : entry.previous;
+            gaps.add(unrecordedGap(position, lastPosition, entry.clockMillis));
         }
         if (entry.term != term) {
             clock.termEnded(clockMillis);
@@ -119,23 +124,23 @@ final class Recorder implements AutoCloseable {
         term = entry.term;
         clockMillis = entry.clockMillis;
         store(entry);
-        if (uncommitted >= MAX_BATCH || store.isBatchFull()) {
+        if (uncommittedChanges >= MAX_BATCH || store.isBatchFull()) {
             commit();
         }
     }
 
     private void store(AppliedEntry entry) throws IOException {
-        int counted = 0;
+        int omittedHolds = 0;
         for (HoldRecord hold : entry.ended) {
             Space space = admission.admit(hold);
             if (space == null) {
-                counted++;
+                omittedHolds++;
             } else {
                 usedBytes.merge(space, store.add(space, hold), Long::sum);
-                uncommitted++;
+                uncommittedChanges++;
             }
         }
-        if (counted > 0) {
+        if (omittedHolds > 0) {
             gaps.add(
                     new HistoryGap(
                             Kind.COUNTED,
@@ -143,13 +148,14 @@ final class Recorder implements AutoCloseable {
                             position,
                             clockMillis,
                             clockMillis,
-                            counted));
+                            omittedHolds));
         }
-        uncommitted = Math.max(1, uncommitted);
+        uncommittedChanges = Math.max(1, uncommittedChanges);
     }
 
-    private HistoryGap unrecorded(long after, long last, long toMillis) {
-        return new HistoryGap(Kind.NOT_RECORDED, after, last, clockMillis, toMillis, 0);
+    private HistoryGap unrecordedGap(long afterPosition, long lastPosition, long toMillis) {
+        return new HistoryGap(
+                Kind.NOT_RECORDED, afterPosition, lastPosition, clockMillis, toMillis, 0);
     }
 
     /** Writes what was recorded, and deletes the oldest holds of each space that is full. */
@@ -162,7 +168,7 @@ final class Recorder implements AutoCloseable {
         }
     }
 
-    /** Deletes the holds that ended before that time since the epoch. */
+    /** Deletes the holds that ended before the given epoch time. */
     void expire(long beforeMillis) throws IOException {
         write();
         for (Space space : Space.values()) {
@@ -179,17 +185,17 @@ final class Recorder implements AutoCloseable {
         return usedBytes.getOrDefault(space, 0L) > usableBytes * space.percent / 100;
     }
 
-    private void evict(Space space, LongPredicate mustGo) throws IOException {
-        try (HoldStore.Cursor holds = store.scan(space, oldest(space), false)) {
+    private void evict(Space space, LongPredicate shouldEvict) throws IOException {
+        try (HoldStore.Cursor holds = store.scan(space, scanStart(space), false)) {
             HoldKey key = holds.key();
             for (int count = 0;
-                    count < MAX_EVICTED && key != null && mustGo.test(key.endedMillis());
+                    count < MAX_EVICTED && key != null && shouldEvict.test(key.endedMillis());
                     count++) {
                 usedBytes.merge(space, -holds.delete(), Long::sum);
                 gaps.add(
                         new HistoryGap(
                                 space.deletion, 0, key.id().position(), 0, key.endedMillis(), 0));
-                if (++uncommitted >= MAX_BATCH || store.isBatchFull()) {
+                if (++uncommittedChanges >= MAX_BATCH || store.isBatchFull()) {
                     write();
                 }
                 holds.advance();
@@ -199,15 +205,17 @@ final class Recorder implements AutoCloseable {
         write();
     }
 
-    /** Returns where a space begins, so that a scan need not skip deleted holds. */
-    private HoldRecord.Id oldest(Space space) {
-        HistoryGap deleted = gaps.last(space.deletion);
-        return deleted == null ? HoldRecord.Id.START : new HoldRecord.Id(deleted.lastPosition(), 0);
+    /** Returns the id at which to start scanning a space, to avoid stepping over deleted holds. */
+    private HoldRecord.Id scanStart(Space space) {
+        HistoryGap deletionGap = gaps.last(space.deletion);
+        return deletionGap == null
+                ? HoldRecord.Id.START
+                : new HoldRecord.Id(deletionGap.lastPosition(), 0);
     }
 
     private void write() throws IOException {
-        if (uncommitted > 0) {
-            uncommitted = 0;
+        if (uncommittedChanges > 0) {
+            uncommittedChanges = 0;
             List<Checkpoint.Usage> usage =
                     Arrays.stream(Space.values())
                             .map(s -> new Checkpoint.Usage(s.code, usedBytes.getOrDefault(s, 0L)))

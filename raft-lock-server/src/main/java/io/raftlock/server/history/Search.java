@@ -23,16 +23,25 @@ import java.util.function.Predicate;
 
 /** Finds one page of holds, newest first. Used once, by the history thread. */
 final class Search {
-    /** The queue fills meanwhile, so a long search goes on with the next page. */
+    /**
+     * The time budget for one page. The {@link EntryQueue} fills up during a search, so a long
+     * search continues on the next page.
+     */
     private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Leaves room in the frame for two holds of the largest size, the gaps and the nodes. */
+    /**
+     * The size budget for a page's holds. It leaves room in the frame for two more holds of the
+     * largest size, the gaps and the node addresses.
+     */
     private static final int MAX_BYTES = 36_000;
 
     private static final int FIXED_BYTES = 90;
     private static final int MAX_BYTES_PER_CHAR = 3;
 
-    /** The holds of a shared lock do not end in the order of their grants. */
+    /**
+     * How many stored holds are examined to find a successor. One is not enough, because the holds
+     * of a shared lock do not end in the order of their grants.
+     */
     private static final int MAX_SUCCESSORS = 256;
 
     private final Recorder recorder;
@@ -40,96 +49,103 @@ final class Search {
     private final Request.ReadHistory request;
     private final HistoryQuery query;
     private final Predicate<String> isVisible;
-    private final CurrentHolds current;
+    private final CurrentHolds currentHolds;
 
-    private final Set<HoldRecord> found = new LinkedHashSet<>();
-    private int ended;
-    private int bytes;
-    private boolean omitsCurrent;
+    private final Set<HoldRecord> results = new LinkedHashSet<>();
+    private int endedHoldCount;
+    private int resultBytes;
+    private boolean omitsCurrentHolds;
 
     /**
      * The result of a search.
      *
-     * @param cursor as in the response
+     * @param cursor the cursor for the next page, or {@link HoldRecord.Id#START} after the last
+     *     page
      */
     record Page(List<HoldRecord> holds, List<HistoryGap> gaps, HoldRecord.Id cursor) {}
 
     /**
-     * @param current read before the recorder's last commit
+     * Creates a search.
+     *
+     * @param currentHolds the current holds, which must have been read before the recorder's last
+     *     commit
      */
     Search(
             Recorder recorder,
             LeaderLog log,
             Request.ReadHistory request,
             Predicate<String> isVisible,
-            CurrentHolds current) {
+            CurrentHolds currentHolds) {
         this.recorder = recorder;
         this.log = log;
         this.request = request;
         this.isVisible = isVisible;
-        this.current = current;
+        this.currentHolds = currentHolds;
         query = request.query();
     }
 
     Page run() throws IOException {
         if (request.cursor().equals(HoldRecord.Id.OPEN)) {
-            addCurrent();
+            addCurrentHolds();
         }
-        // A hold that has ended since is among the current ones.
-        HoldRecord.Id before =
+        // Skip holds that ended after the current holds were read, which would otherwise appear
+        // twice.
+        HoldRecord.Id upperBound =
                 Collections.min(
-                        List.of(request.cursor(), new HoldRecord.Id(current.position() + 1, 0)));
+                        List.of(
+                                request.cursor(),
+                                new HoldRecord.Id(currentHolds.position() + 1, 0)));
         List<HoldStore.Cursor> cursors = new ArrayList<>();
         try {
             if (query.isPrefix()) {
                 for (Space space : Space.values()) {
                     if (!query.isLostOnly() || space == Space.LOST || space == Space.OFTEN_LOST) {
-                        cursors.add(recorder.store().scan(space, before, true));
+                        cursors.add(recorder.store().scan(space, upperBound, true));
                     }
                 }
             } else {
-                cursors.add(recorder.store().scan(query.name(), before, true));
+                cursors.add(recorder.store().scan(query.name(), upperBound, true));
             }
             HoldRecord.Id cursor = scan(cursors);
             return new Page(
-                    found.stream().sorted(HoldRecord.NEWEST_FIRST).toList(), gaps(), cursor);
+                    results.stream().sorted(HoldRecord.NEWEST_FIRST).toList(), gaps(), cursor);
         } finally {
             cursors.forEach(HoldStore.Cursor::close);
         }
     }
 
-    private void addCurrent() {
-        omitsCurrent = !current.isComplete();
-        for (HoldRecord each : current.holds()) {
+    private void addCurrentHolds() {
+        omitsCurrentHolds = !currentHolds.isComplete();
+        for (HoldRecord each : currentHolds.holds()) {
             HoldRecord hold = recorder.clock().toEpoch(each);
             if (!query.matches(hold)) {
                 continue;
             }
-            if (bytes > MAX_BYTES / 2) {
-                omitsCurrent = true;
+            if (resultBytes > MAX_BYTES / 2) {
+                omitsCurrentHolds = true;
                 return;
             }
             add(hold);
         }
     }
 
-    /** Returns the cursor for the next page. */
+    /** Collects matching holds for one page, and returns the cursor for the next page. */
     private HoldRecord.Id scan(List<HoldStore.Cursor> cursors) throws IOException {
         long startNanos = System.nanoTime();
-        for (HoldStore.Cursor at = HoldStore.newest(cursors);
-                at != null;
-                at = HoldStore.newest(cursors)) {
-            HoldKey key = Objects.requireNonNull(at.key());
+        for (HoldStore.Cursor cursor = HoldStore.newest(cursors);
+                cursor != null;
+                cursor = HoldStore.newest(cursors)) {
+            HoldKey key = Objects.requireNonNull(cursor.key());
             if (isTooOld(key)) {
                 break;
             }
             if (query.matchesTokens(key.token(), key.lastToken())
                     && query.matchesName(key.name())
                     && isVisible.test(key.name())) {
-                consider(recorder.clock().toEpoch(at.hold()));
+                addIfMatching(recorder.clock().toEpoch(cursor.hold()));
             }
-            at.advance();
-            boolean isFull = ended >= request.most() || bytes > MAX_BYTES;
+            cursor.advance();
+            boolean isFull = endedHoldCount >= request.most() || resultBytes > MAX_BYTES;
             if (isFull || System.nanoTime() - startNanos > MAX_NANOS) {
                 return HoldStore.newest(cursors) == null ? HoldRecord.Id.START : key.id();
             }
@@ -145,50 +161,56 @@ final class Search {
                         && clock.toEpoch(key.endedMillis()) < query.sinceMillis());
     }
 
+    /**
+     * Returns whether the position is too early for a hold with the query's token to have ended
+     * there.
+     */
     private boolean precedesToken(long position) {
         return position <= query.token() - LogPosition.MAX_BATCH;
     }
 
-    private void consider(HoldRecord hold) throws IOException {
+    private void addIfMatching(HoldRecord hold) throws IOException {
         if (query.matches(hold)) {
             add(hold);
-            ended++;
-            HoldRecord next = query.token() == 0 ? null : next(hold);
-            if (next != null) {
-                add(recorder.clock().toEpoch(next));
+            endedHoldCount++;
+            HoldRecord successor = query.token() == 0 ? null : successorOf(hold);
+            if (successor != null) {
+                add(recorder.clock().toEpoch(successor));
             }
         }
     }
 
     /**
-     * Returns the first hold of the lock that was granted after this one ended, if any is known.
+     * Returns the first hold of the lock that was granted after the given hold ended, if any is
+     * known.
      */
-    private @Nullable HoldRecord next(HoldRecord hold) throws IOException {
-        List<HoldRecord> later =
+    private @Nullable HoldRecord successorOf(HoldRecord hold) throws IOException {
+        List<HoldRecord> candidates =
                 new ArrayList<>(CurrentHolds.read(log, List.of(hold.name())).holds());
         try (HoldStore.Cursor holds =
                 recorder.store().scan(hold.name().value(), hold.id(), false)) {
             for (int count = 0; count < MAX_SUCCESSORS && holds.key() != null; count++) {
-                later.add(holds.hold());
+                candidates.add(holds.hold());
                 holds.advance();
             }
         }
-        return later.stream()
+        return candidates.stream()
                 .filter(each -> each.token() >= hold.firstTokenAfter())
                 .min(Comparator.comparingLong(HoldRecord::token))
                 .orElse(null);
     }
 
     private void add(HoldRecord hold) {
-        if (found.add(hold)) {
-            bytes += FIXED_BYTES + MAX_BYTES_PER_CHAR * hold.textLength();
+        if (results.add(hold)) {
+            resultBytes += FIXED_BYTES + MAX_BYTES_PER_CHAR * hold.textLength();
         }
     }
 
     private List<HistoryGap> gaps() {
         List<HistoryGap> gaps = new ArrayList<>();
-        HistoryGap counted = null;
-        for (HistoryGap each : recorder.gapsUpTo(current.position(), current.clockMillis())) {
+        HistoryGap countedGap = null;
+        for (HistoryGap each :
+                recorder.gapsUpTo(currentHolds.position(), currentHolds.clockMillis())) {
             HistoryGap gap = recorder.clock().toEpoch(each);
             if (!concernsQuery(gap)) {
                 continue;
@@ -196,19 +218,25 @@ final class Search {
             if (gap.kind() != Kind.COUNTED) {
                 gaps.add(gap);
             } else {
-                counted = counted == null ? gap : counted.span(gap, counted.count() + gap.count());
+                countedGap =
+                        countedGap == null
+                                ? gap
+                                : countedGap.span(gap, countedGap.count() + gap.count());
             }
         }
-        if (counted != null) {
-            gaps.add(counted);
+        if (countedGap != null) {
+            gaps.add(countedGap);
         }
-        if (omitsCurrent && !query.isLostOnly()) {
+        if (omitsCurrentHolds && !query.isLostOnly()) {
             gaps.add(new HistoryGap(Kind.STILL_HELD, 0, 0, 0, 0, 0));
         }
         return gaps;
     }
 
-    /** A hold that ended in a gap may have begun at any time before it, unless it was short. */
+    /**
+     * Returns whether the gap may hide holds that match the query. A hold that ended in the gap may
+     * have begun at any earlier time, unless it was a short hold.
+     */
     private boolean concernsQuery(HistoryGap gap) {
         if (precedesToken(gap.lastPosition())
                 || (gap.toMillis() != 0 && gap.toMillis() < query.sinceMillis())) {

@@ -14,7 +14,7 @@ import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/** The values in the store: a format byte, then the components of a record. */
+/** Encodes and decodes the store's values: a format byte, then the components of a record. */
 final class StoreCodec extends RecordCodec<DataInput, DataOutput, IOException> {
     private static final int FORMAT = 1;
     private static final StoreCodec CODEC = new StoreCodec();

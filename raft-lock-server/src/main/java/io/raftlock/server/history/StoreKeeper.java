@@ -19,7 +19,7 @@ final class StoreKeeper implements AutoCloseable {
     private final Path directory;
     private final long sizeBytes;
     private @Nullable Recorder recorder;
-    private long retryNanos = System.nanoTime();
+    private long nextRetryNanos = System.nanoTime();
     private boolean hasFailed;
 
     StoreKeeper(Path directory, long sizeBytes) {
@@ -32,9 +32,12 @@ final class StoreKeeper implements AutoCloseable {
         return recorder;
     }
 
-    /** Opens the store if it is closed and a retry is due, and checks whose it is. */
+    /**
+     * Opens the store if it is closed and a retry is due, and replaces it if it is damaged or
+     * belongs to another cluster.
+     */
     void open(String clusterId) throws IOException {
-        if (recorder == null && System.nanoTime() - retryNanos >= 0) {
+        if (recorder == null && System.nanoTime() - nextRetryNanos >= 0) {
             try {
                 recorder = Recorder.open(directory, sizeBytes);
             } catch (DamagedStoreException damage) {
@@ -53,6 +56,7 @@ final class StoreKeeper implements AutoCloseable {
         recorder = Recorder.open(directory, sizeBytes);
     }
 
+    /** Logs the end of an outage, if there was one. */
     void succeeded() {
         if (hasFailed) {
             hasFailed = false;
@@ -60,16 +64,19 @@ final class StoreKeeper implements AutoCloseable {
         }
     }
 
-    /** Closes the store, which loses what was not committed. */
+    /**
+     * Handles a failure by closing the store, which loses uncommitted changes. A damaged store is
+     * replaced at once; any other is reopened later.
+     */
     void failed(Throwable failure) {
         close();
-        retryNanos = System.nanoTime() + RETRY_NANOS;
+        nextRetryNanos = System.nanoTime() + RETRY_NANOS;
         if (failure instanceof DamagedStoreException) {
             try {
                 replace("is damaged (" + failure.getMessage() + ")");
                 return;
-            } catch (IOException again) {
-                failure.addSuppressed(again);
+            } catch (IOException replaceFailure) {
+                failure.addSuppressed(replaceFailure);
             }
         }
         paused(failure.toString());
@@ -86,10 +93,10 @@ final class StoreKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        Recorder open = recorder;
+        Recorder openRecorder = recorder;
         recorder = null;
-        if (open != null) {
-            open.close();
+        if (openRecorder != null) {
+            openRecorder.close();
         }
     }
 }

@@ -10,22 +10,27 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Turns times of the cluster clock into times since the epoch. The cluster clock stops between
- * leaders, so each term has its own offset, which its leader announces in the log. The time at
- * which a node applies an entry plays no part. Owned by the history thread.
+ * Converts cluster times to epoch times. The cluster clock stops between leaders, so each term has
+ * its own offset, which its leader announces in the log. The time at which a node applies an entry
+ * plays no part. Owned by the history thread.
  */
 final class WallClock {
     private static final long UNKNOWN = Long.MIN_VALUE;
     private static final int MAX_OFFSETS = 512;
 
-    /** Each offset holds after its key, up to and including the next key. */
+    /**
+     * The offsets by cluster time. Each applies after its key, up to and including the next key.
+     */
     private final TreeMap<Long, Long> offsets = new TreeMap<>();
 
-    WallClock(List<Checkpoint.Offset> saved) {
-        saved.forEach(each -> offsets.put(each.afterMillis(), each.offsetMillis()));
+    WallClock(List<Checkpoint.Offset> savedOffsets) {
+        savedOffsets.forEach(each -> offsets.put(each.afterMillis(), each.offsetMillis()));
     }
 
-    /** The entries after that time are of a later term. */
+    /**
+     * Records that a term ended at the given cluster time, so that its offset does not apply to
+     * later times.
+     */
     void termEnded(long clockMillis) {
         offsets.putIfAbsent(clockMillis, UNKNOWN);
         trim();
@@ -43,9 +48,10 @@ final class WallClock {
         }
     }
 
+    /** Returns whether the offset for the given cluster time is known rather than estimated. */
     boolean isExact(long clockMillis) {
-        Map.Entry<Long, Long> own = offsets.lowerEntry(clockMillis);
-        return own != null && own.getValue() != UNKNOWN;
+        Map.Entry<Long, Long> offset = offsets.lowerEntry(clockMillis);
+        return offset != null && offset.getValue() != UNKNOWN;
     }
 
     /** Returns the time since the epoch, or 0 if the time is 0 or no offset is known. */
@@ -56,10 +62,10 @@ final class WallClock {
         if (isExact(clockMillis)) {
             return clockMillis + offsets.lowerEntry(clockMillis).getValue();
         }
-        // Offsets only grow, so that of a later term gives the latest possible time.
-        for (Map<Long, Long> others :
+        // Offsets only grow, so a later term's offset gives the latest possible time.
+        for (Map<Long, Long> candidates :
                 List.of(offsets.tailMap(clockMillis), offsets.descendingMap())) {
-            for (long offset : others.values()) {
+            for (long offset : candidates.values()) {
                 if (offset != UNKNOWN) {
                     return clockMillis + offset;
                 }
