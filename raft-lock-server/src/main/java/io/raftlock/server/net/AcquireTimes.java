@@ -20,19 +20,19 @@ final class AcquireTimes {
     private final Map<SessionId, Map<Long, Long>> arrivals = new ConcurrentHashMap<>();
 
     private final NodeClock clock;
-    private LongConsumer grantedAfterNanos = nanos -> {};
+    private LongConsumer latencyObserver = nanos -> {};
 
     AcquireTimes(NodeClock clock) {
         this.clock = clock;
     }
 
     void reportTo(LongConsumer observer) {
-        grantedAfterNanos = observer;
+        latencyObserver = observer;
     }
 
     void answered(Request.Acquire acquire, Outcome outcome, long arrivalNanos) {
         if (outcome instanceof Outcome.Granted) {
-            grantedAfterNanos.accept(clock.nanos() - arrivalNanos);
+            latencyObserver.accept(clock.nanos() - arrivalNanos);
         } else if (outcome instanceof Outcome.Queued) {
             arrivals.computeIfAbsent(acquire.session(), session -> new ConcurrentHashMap<>())
                     .putIfAbsent(acquire.number(), arrivalNanos);
@@ -40,10 +40,10 @@ final class AcquireTimes {
     }
 
     void waitEnded(SessionId session, long number, boolean isGranted) {
-        Map<Long, Long> waiting = arrivals.get(session);
-        Long arrivalNanos = waiting == null ? null : waiting.remove(number);
+        Map<Long, Long> sessionArrivals = arrivals.get(session);
+        Long arrivalNanos = sessionArrivals == null ? null : sessionArrivals.remove(number);
         if (arrivalNanos != null && isGranted) {
-            grantedAfterNanos.accept(clock.nanos() - arrivalNanos);
+            latencyObserver.accept(clock.nanos() - arrivalNanos);
         }
     }
 

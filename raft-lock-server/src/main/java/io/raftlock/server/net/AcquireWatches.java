@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * The acquires that {@link UncollectedAcquires} tracks, indexed by session and by deadline. Guarded
- * by that object's monitor.
+ * by the monitor of the owning {@code UncollectedAcquires}.
  */
 final class AcquireWatches {
     record AcquireId(SessionId session, long number) {
@@ -25,8 +25,11 @@ final class AcquireWatches {
 
     /** Whether a caller may have seen the grant. */
     enum Visibility {
+        /** This leader saw the acquire waiting, and has not reported a grant in a keep-alive. */
         UNREPORTED,
+        /** A caller may have been told of the grant. */
         MAYBE_REPORTED,
+        /** The acquire is being cancelled, so keep-alives report it as waiting even if granted. */
         HIDDEN
     }
 
@@ -39,7 +42,7 @@ final class AcquireWatches {
          * Whether the acquire keeps its place for the reconnect grace period after its caller
          * leaves.
          */
-        boolean hasGrace = true;
+        boolean hasReconnectGrace = true;
 
         /**
          * The gateways at which a caller is waiting. There can be several while a retry overlaps an
@@ -105,9 +108,9 @@ final class AcquireWatches {
         }
     }
 
-    void removeIf(Predicate<Watch> isOver) {
-        byKey.values().removeIf(isOver);
-        byDeadline.removeIf(isOver);
+    void removeIf(Predicate<Watch> filter) {
+        byKey.values().removeIf(filter);
+        byDeadline.removeIf(filter);
     }
 
     @Nullable Watch firstDue(long nowNanos) {

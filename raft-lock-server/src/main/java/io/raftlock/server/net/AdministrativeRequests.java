@@ -26,22 +26,25 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Authorizes and serves the requests that need the right to administer the cluster or to free a
- * lock. For use by any thread.
+ * Authorizes and serves the requests that need the right to administer the cluster or to release a
+ * lock by force. For use by any thread.
  */
 final class AdministrativeRequests {
     /** The maximum number of users in a response, which must fit in one frame. */
-    private static final int MAX_USERS = 500;
+    private static final int MAX_USERS_PER_PAGE = 500;
 
-    private static final int MAX_USERS_BYTES = 60_000;
+    private static final int MAX_USER_PAGE_BYTES = 60_000;
+
+    /** The size counted for each user and each right, in addition to its name or prefix. */
     private static final int FIXED_BYTES = 5;
 
     /**
      * The maximum number of quotas in a response. They fit in one frame even with the longest
      * names.
      */
-    private static final int MAX_QUOTAS = 50;
+    private static final int MAX_QUOTAS_PER_PAGE = 50;
 
+    /** Marks a forced release that is not restricted to one session's holds. */
     static final SessionId ANY_SESSION = new SessionId(0);
 
     private final Administration administration;
@@ -67,13 +70,13 @@ final class AdministrativeRequests {
     }
 
     /** Serves a request that needs the right to administer the cluster. */
-    void administer(ClientConnection from, RequestFrame frame, Consumer<Call> serve) {
-        admit(
+    void administer(ClientConnection from, RequestFrame frame, Consumer<Call> handler) {
+        authorize(
                 from,
                 frame,
                 List.of(),
                 () -> "\"%s\" may not administer the cluster".formatted(from.caller().name()),
-                serve);
+                handler);
     }
 
     void forceRelease(
@@ -82,8 +85,8 @@ final class AdministrativeRequests {
             Request.ForceRelease force,
             SessionId session) {
         LockName name = force.name();
-        // Freeing one lock of a set frees them all.
-        List<LockName> freed =
+        // Locks that were acquired together are also released together.
+        List<LockName> affectedLocks =
                 log.read(state -> state.oldestHold(name))
                         .map(hold -> hold.claim().lock().names())
                         .orElse(List.of(name));
@@ -98,14 +101,14 @@ final class AdministrativeRequests {
         Command command =
                 new Command.ForceRelease(
                         name, force.token(), force.graceMillis(), force.reason(), session);
-        admit(
+        authorize(
                 from,
                 frame,
-                freed,
+                affectedLocks,
                 denialMessage,
                 call ->
                         call.propose(
-                                call.attributed(command, force.reason()),
+                                call.withAttribution(command, force.reason()),
                                 AuditText.of(force, session)));
     }
 
@@ -119,45 +122,47 @@ final class AdministrativeRequests {
                                 delete.names().stream()
                                         .filter(name -> !mayFree(caller, name))
                                         .toList());
-        admit(from, frame, delete.names(), denialMessage, call -> call.delete(delete));
+        authorize(from, frame, delete.names(), denialMessage, call -> call.delete(delete));
     }
 
     /**
      * Serves the request if the caller has the required right or the admin secret, and denies it
      * otherwise.
      *
-     * @param freed the locks that the request frees or deletes; if empty, the caller must be an
-     *     administrator
+     * @param affectedLocks the locks that the request frees or deletes; if empty, the caller must
+     *     be an administrator
      * @param denialMessage explains the denial to a caller with user credentials
      */
-    private void admit(
+    private void authorize(
             ClientConnection from,
             RequestFrame frame,
-            List<LockName> freed,
+            List<LockName> affectedLocks,
             Supplier<String> denialMessage,
-            Consumer<Call> serve) {
+            Consumer<Call> handler) {
         Caller caller = from.caller();
         long callId = frame.callId();
         boolean hasRight =
-                freed.isEmpty()
+                affectedLocks.isEmpty()
                         ? permissions.allows(caller, Right.Action.ADMINISTER, "")
-                        : freed.stream().allMatch(name -> mayFree(caller, name));
+                        : affectedLocks.stream().allMatch(name -> mayFree(caller, name));
         if (hasRight) {
-            serve.accept(new Call(from, callId, caller.name()));
+            handler.accept(new Call(from, callId, caller.name()));
             return;
         }
         String secret = ((Request.Administrative) frame.request()).secret();
         Response.Refused objection = administration.objectionTo(secret);
-        boolean isUser = secret.isEmpty() && caller.hasCredentials();
+        boolean reliesOnCredentials = secret.isEmpty() && caller.hasCredentials();
         if (objection == null) {
-            serve.accept(new Call(from, callId, Permissions.BY_SECRET.name()));
-        } else if ((isUser || !freed.isEmpty()) && !log.isLeading()) {
+            handler.accept(new Call(from, callId, Permissions.BY_SECRET.name()));
+        } else if ((reliesOnCredentials || !affectedLocks.isEmpty()) && !log.isLeading()) {
             // Only the leader is sure to have the current rights.
             from.send(callId, answers.notLeader());
         } else {
             from.send(
                     callId,
-                    permissions.denied(caller, isUser ? denialMessage.get() : objection.message()));
+                    permissions.denied(
+                            caller,
+                            reliesOnCredentials ? denialMessage.get() : objection.message()));
         }
     }
 
@@ -168,14 +173,14 @@ final class AdministrativeRequests {
     /** An authorized request. */
     final class Call {
         private final ClientConnection from;
-        private final long id;
+        private final long callId;
 
         /** The name to which the audit log and the history attribute the request. */
         private final String actor;
 
-        private Call(ClientConnection from, long id, String actor) {
+        private Call(ClientConnection from, long callId, String actor) {
             this.from = from;
-            this.id = id;
+            this.callId = callId;
             this.actor = actor;
         }
 
@@ -203,21 +208,21 @@ final class AdministrativeRequests {
                                 && !(done.outcome() instanceof Outcome.Refused)) {
                             audit(action);
                         }
-                        answers.answer(from, id, 0, verdict);
+                        answers.answer(from, callId, 0, verdict);
                     });
         }
 
         /** Attaches the actor and the reason for the history, if the log format supports it. */
-        Command attributed(Command command, String reason) {
+        Command withAttribution(Command command, String reason) {
             Command attributed = new Command.Attributed(actor, reason, command);
-            return format.includes(attributed.requiredFormat()) ? attributed : command;
+            return format.supports(attributed.requiredFormat()) ? attributed : command;
         }
 
         void changeUser(UserChange change) {
             Command command = new Command.ChangeUser(change);
             propose(
                     change instanceof UserChange.Remove
-                            ? attributed(command, "the user was removed")
+                            ? withAttribution(command, "the user was removed")
                             : command,
                     AuditText.of(change));
         }
@@ -232,14 +237,15 @@ final class AdministrativeRequests {
                     });
         }
 
-        void finalizeUpgrade(int newest) {
+        void finalizeUpgrade(int newestFormat) {
             if (!log.isLeading()) {
                 answer(answers.notLeader());
-            } else if (format.includes(newest)) {
+            } else if (format.supports(newestFormat)) {
                 answer(new Response.Done());
             } else {
                 administration.handle(
-                        new Request.DescribeCluster(), cluster -> raiseFormat(newest, cluster));
+                        new Request.DescribeCluster(),
+                        cluster -> raiseFormat(newestFormat, cluster));
             }
         }
 
@@ -247,30 +253,30 @@ final class AdministrativeRequests {
          * Raises the log format if all members are reachable and support it. A member that is down
          * may restart with the old release, whatever it last reported.
          */
-        private void raiseFormat(int newest, Response cluster) {
-            List<String> down =
+        private void raiseFormat(int newestFormat, Response cluster) {
+            List<String> unreachableIds =
                     cluster instanceof Response.ClusterView view
                             ? view.members().stream()
                                     .filter(each -> !each.isReachable())
                                     .map(each -> each.member().addresses().id())
                                     .toList()
                             : List.of();
-            if (!down.isEmpty()) {
+            if (!unreachableIds.isEmpty()) {
                 answer(
                         new Response.Refused(
                                 ErrorCode.CHANGE_REFUSED,
                                 "cannot reach %s: start all members with the new release first"
-                                        .formatted(String.join(", ", down))));
-            } else if (log.formatOfAll() < newest) {
+                                        .formatted(String.join(", ", unreachableIds))));
+            } else if (log.formatOfAll() < newestFormat) {
                 answer(
                         new Response.Refused(
                                 ErrorCode.CHANGE_REFUSED,
                                 "a member cannot read log format %d: upgrade the nodes that \"raft-lock status\" shows without this version"
-                                        .formatted(newest)));
+                                        .formatted(newestFormat)));
             } else {
                 propose(
-                        new Command.RaiseFormat(newest),
-                        "finalized the upgrade to log format " + newest);
+                        new Command.RaiseFormat(newestFormat),
+                        "finalized the upgrade to log format " + newestFormat);
             }
         }
 
@@ -284,10 +290,10 @@ final class AdministrativeRequests {
 
         void endSession(Request.EndSession end) {
             SessionId session = end.session();
-            Optional<Command> closing = log.read(state -> state.closing(session));
-            if (closing.isPresent()) {
+            Optional<Command> closeCommand = log.read(state -> state.closing(session));
+            if (closeCommand.isPresent()) {
                 propose(
-                        attributed(closing.get(), end.reason()),
+                        withAttribution(closeCommand.get(), end.reason()),
                         "ended the session " + session + because(end.reason()));
             } else {
                 // A newer leader may know the session, so confirm leadership first.
@@ -312,12 +318,12 @@ final class AdministrativeRequests {
                 ForcedDelete.propose(
                         log,
                         names,
-                        command -> attributed(command, delete.reason()),
-                        result -> deleted(result, delete.reason()));
+                        command -> withAttribution(command, delete.reason()),
+                        result -> reportDeletion(result, delete.reason()));
             }
         }
 
-        private void deleted(ForcedDelete.Result result, String reason) {
+        private void reportDeletion(ForcedDelete.Result result, String reason) {
             if (!result.deleted().isEmpty()) {
                 audit("deleted " + RefusalText.quoted(result.deleted()) + because(reason));
             }
@@ -328,7 +334,7 @@ final class AdministrativeRequests {
             if (failure == null) {
                 answer(new Response.Deleted(result.deleted().size()));
             } else {
-                answers.answer(from, id, 0, failure);
+                answers.answer(from, callId, 0, failure);
             }
         }
 
@@ -343,7 +349,7 @@ final class AdministrativeRequests {
         }
 
         private void answer(Response response) {
-            from.send(id, response);
+            from.send(callId, response);
         }
 
         private void audit(String action) {
@@ -355,20 +361,20 @@ final class AdministrativeRequests {
      * Returns a page of quotas, omitting those that the client's protocol version cannot decode.
      */
     private Response quotas(int skip, int version) {
-        List<QuotaUsage> counted =
+        List<QuotaUsage> replicatedUsage =
                 log.read(
                         state ->
                                 state.quotas().table().all().stream()
                                         .filter(quota -> quota.resource().version() <= version)
                                         .skip(Math.max(0, skip))
-                                        .limit(MAX_QUOTAS)
+                                        .limit(MAX_QUOTAS_PER_PAGE)
                                         .map(
                                                 quota ->
                                                         new QuotaUsage(
                                                                 quota, state.quotas().used(quota)))
                                         .toList());
         return new Response.Quotas(
-                counted.stream()
+                replicatedUsage.stream()
                         .map(
                                 each ->
                                         new QuotaUsage(
@@ -381,9 +387,9 @@ final class AdministrativeRequests {
     private Response.Users users(String after) {
         List<Response.User> users = new ArrayList<>();
         int bytes = 0;
-        for (User user : log.read(state -> state.access().after(after, MAX_USERS))) {
+        for (User user : log.read(state -> state.access().after(after, MAX_USERS_PER_PAGE))) {
             bytes += size(user);
-            if (bytes > MAX_USERS_BYTES) {
+            if (bytes > MAX_USER_PAGE_BYTES) {
                 break;
             }
             users.add(Answers.user(user));

@@ -53,6 +53,10 @@ final class Answers {
         return uncollected;
     }
 
+    /**
+     * Responds with a verdict. The response to an applied command waits for the next flush; any
+     * other is sent immediately.
+     */
     void answer(ClientConnection to, long callId, long number, Verdict verdict) {
         switch (verdict.kind()) {
             case DONE -> {
@@ -73,13 +77,13 @@ final class Answers {
     }
 
     /** Builds a response from the state, and includes the member list if the client needs it. */
-    ResponseFrame fromState(RequestFrame to, Function<LockStateMachine, Response> response) {
+    ResponseFrame fromState(RequestFrame request, Function<LockStateMachine, Response> response) {
         return log.read(
                 state ->
                         new ResponseFrame(
-                                to.callId(),
+                                request.callId(),
                                 response.apply(state),
-                                NewMembers.of(state.membership(), to.knownMembers())));
+                                NewMembers.of(state.membership(), request.knownMembers())));
     }
 
     /**
@@ -92,7 +96,7 @@ final class Answers {
     private Response keptAlive(
             ClientConnection to, LockStateMachine state, Request.KeepAlive request) {
         List<Response.Grant> grants = new ArrayList<>();
-        List<Long> gone = new ArrayList<>();
+        List<Long> goneNumbers = new ArrayList<>();
         for (long number : request.pending()) {
             ClaimState claim = uncollected.polled(to, state, request.session(), number);
             if (claim instanceof ClaimState.Holding holding) {
@@ -100,36 +104,39 @@ final class Answers {
                         new Response.Grant(
                                 number, holding.hold().token(), holding.hold().deadlineMillis()));
             } else if (claim instanceof ClaimState.Gone) {
-                gone.add(number);
+                goneNumbers.add(number);
             }
         }
         long clockMillis = clock.clusterMillis();
-        List<Response.Recall> recalled = new ArrayList<>();
-        boolean isOld = OlderVersions.isVersion1(to);
+        List<Response.Recall> recallResponses = new ArrayList<>();
+        boolean isVersion1 = OlderVersions.isVersion1(to);
         for (Recall recall : recalls(state, request, clockMillis)) {
-            if (recall.isEnforced() && isOld) {
-                // A version 1 client checks the gone list only for its waits, not for its holds.
+            if (recall.isEnforced() && isVersion1) {
+                // A version 1 client looks for its waits in goneNumbers, but not for its holds.
                 Response ended =
                         new Response.HoldEnded(recall.number(), recall.token(), EndReason.FORCED);
                 to.add(new ResponseFrame(ResponseFrame.PUSH, ended));
             } else if (recall.isEnforced()) {
-                gone.add(recall.number());
-            } else if (!isOld) {
-                recalled.add(recall(recall, ""));
+                goneNumbers.add(recall.number());
+            } else if (!isVersion1) {
+                recallResponses.add(recall(recall, ""));
             }
         }
-        return new Response.KeptAlive(clockMillis, grants, gone, recalled);
+        return new Response.KeptAlive(clockMillis, grants, goneNumbers, recallResponses);
     }
 
     /**
      * Returns a page of the session's recalls, plus the recalls of any holds that an HTTP caller
-     * has listed.
+     * has listed in the keep-alive.
      */
-    private Set<Recall> recalls(LockStateMachine state, Request.KeepAlive request, long turn) {
+    private Set<Recall> recalls(
+            LockStateMachine state, Request.KeepAlive request, long clockMillis) {
         Set<Recall> recalls =
                 new LinkedHashSet<>(
                         state.recalls(
-                                request.session(), turn, facts.limits().recallsPerKeepAlive()));
+                                request.session(),
+                                clockMillis,
+                                facts.limits().recallsPerKeepAlive()));
         if (!recalls.isEmpty()
                 && request.pending().size() <= HttpNumbers.MAX_HOLDS_PER_KEEP_ALIVE) {
             request.pending().stream()
@@ -148,16 +155,18 @@ final class Answers {
      * response.
      */
     void repeatRecalls(ClientConnection to, SessionId session) {
-        List<Recall> open =
+        List<Recall> pendingRecalls =
                 log.read(state -> state.recalls(session, 0, Integer.MAX_VALUE)).stream()
                         .filter(recall -> !recall.isEnforced())
                         .toList();
         int pageSize = facts.limits().recallsPerKeepAlive();
-        if (open.size() <= pageSize || OlderVersions.isVersion1(to)) {
+        if (pendingRecalls.size() <= pageSize || OlderVersions.isVersion1(to)) {
             return;
         }
-        for (int from = 0; from < open.size(); from += pageSize) {
-            for (Recall recall : open.subList(from, Math.min(open.size(), from + pageSize))) {
+        for (int from = 0; from < pendingRecalls.size(); from += pageSize) {
+            for (Recall recall :
+                    pendingRecalls.subList(
+                            from, Math.min(pendingRecalls.size(), from + pageSize))) {
                 to.add(new ResponseFrame(ResponseFrame.PUSH, recall(recall, "")));
             }
             to.flushNow();
@@ -165,9 +174,9 @@ final class Answers {
     }
 
     Response.Recall recall(Recall recall, String reason) {
-        long leftMillis = Math.max(1, recall.graceEndMillis() - clock.clusterMillis());
+        long remainingMillis = Math.max(1, recall.graceEndMillis() - clock.clusterMillis());
         return new Response.Recall(
-                recall.number(), recall.token(), recall.isForced() ? leftMillis : 0, reason);
+                recall.number(), recall.token(), recall.isForced() ? remainingMillis : 0, reason);
     }
 
     static Response.User user(User user) {

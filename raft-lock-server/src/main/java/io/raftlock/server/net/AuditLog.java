@@ -26,10 +26,10 @@ final class AuditLog {
      */
     private static final int MAX_NAMES = 100;
 
-    private static final String OTHERS = "";
+    private static final String OVERFLOW_KEY = "";
 
-    private final Map<String, Integer> refusals = new HashMap<>();
-    private long minuteBeganNanos = System.nanoTime();
+    private final Map<String, Integer> denialsByName = new HashMap<>();
+    private long minuteStartNanos = System.nanoTime();
 
     /**
      * Logs an administrative action.
@@ -40,24 +40,24 @@ final class AuditLog {
         LOG.info("{} from {}: {}", OneLine.of(actor), caller.address(), OneLine.of(action));
     }
 
-    void denied(Caller caller, String why) {
-        int count = count(caller.name(), System.nanoTime());
+    void denied(Caller caller, String reason) {
+        int count = countDenial(caller.name(), System.nanoTime());
         if (count <= MAX_LINES) {
             LOG.warn(
                     "denied {} from {}: {}{}",
                     OneLine.of(caller.name()),
                     caller.address(),
-                    OneLine.of(why),
+                    OneLine.of(reason),
                     count < MAX_LINES ? "" : "; further refusals in this minute are not logged");
         }
     }
 
-    private synchronized int count(String name, long nowNanos) {
-        if (nowNanos - minuteBeganNanos >= MINUTE_NANOS) {
-            minuteBeganNanos = nowNanos;
-            refusals.clear();
+    private synchronized int countDenial(String name, long nowNanos) {
+        if (nowNanos - minuteStartNanos >= MINUTE_NANOS) {
+            minuteStartNanos = nowNanos;
+            denialsByName.clear();
         }
-        boolean isCounted = refusals.containsKey(name) || refusals.size() < MAX_NAMES;
-        return refusals.merge(isCounted ? name : OTHERS, 1, Integer::sum);
+        boolean hasOwnCounter = denialsByName.containsKey(name) || denialsByName.size() < MAX_NAMES;
+        return denialsByName.merge(hasOwnCounter ? name : OVERFLOW_KEY, 1, Integer::sum);
     }
 }

@@ -54,7 +54,7 @@ final class AuditText {
     }
 
     static String of(Quota quota) {
-        String which =
+        String description =
                 "the quota of %s of the %s"
                                 .formatted(quota.resource(), quota.scope())
                                 .toLowerCase(Locale.ROOT)
@@ -62,8 +62,8 @@ final class AuditText {
                         + quota.name()
                         + "\"";
         return quota.most() == Quota.UNLIMITED
-                ? "removed " + which
-                : "set " + which + " to " + quota.most();
+                ? "removed " + description
+                : "set " + description + " to " + quota.most();
     }
 
     static String of(UserChange change) {

@@ -35,8 +35,8 @@ record Caller(String address, String certificateName, String loginName, String s
             User user = access.find(loginName);
             return user != null && user.secretHash().equals(secretHash) ? user : null;
         }
-        User certified = certificateName.isEmpty() ? null : access.find(certificateName);
-        return certified == null ? access.find(User.ANYONE.id()) : certified;
+        User certificateUser = certificateName.isEmpty() ? null : access.find(certificateName);
+        return certificateUser == null ? access.find(User.ANYONE.id()) : certificateUser;
     }
 
     boolean hasSecret() {

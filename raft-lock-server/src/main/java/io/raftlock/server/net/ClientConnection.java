@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * session, which the apply thread sets after opening a session.
  */
 public final class ClientConnection {
-    private static final long HELLO_MILLIS = 10_000;
+    private static final long HELLO_TIMEOUT_MILLIS = 10_000;
 
     /**
      * The interval between idle checks. A connection without a session is closed after a full
@@ -38,8 +38,8 @@ public final class ClientConnection {
     private final RequestRouter router;
     private final ClientChannel channel;
     private final NodeClock clock;
-    private final Runnable refusedBusy;
-    private final Runnable identified;
+    private final Runnable onBusyRefusal;
+    private final Runnable onIdentified;
 
     /** Set by the first frame, before any request is routed. */
     private volatile Caller caller = new Caller("", "", "", "");
@@ -49,8 +49,8 @@ public final class ClientConnection {
     /** Cancels the current timer: first the Hello timeout, later the idle check. */
     private Runnable cancelTimer;
 
-    private boolean activeSinceIdleCheck;
-    private boolean greeted;
+    private boolean wasActiveSinceIdleCheck;
+    private boolean hasReceivedHello;
     private int requestsReceived;
     private volatile @Nullable Attachment attachment;
     private volatile boolean isClosed;
@@ -59,14 +59,14 @@ public final class ClientConnection {
             RequestRouter router,
             ClientChannel channel,
             NodeClock clock,
-            Runnable refusedBusy,
-            Runnable identified) {
+            Runnable onBusyRefusal,
+            Runnable onIdentified) {
         this.router = router;
         this.channel = channel;
         this.clock = clock;
-        this.refusedBusy = refusedBusy;
-        this.identified = identified;
-        cancelTimer = channel.schedule(channel::close, HELLO_MILLIS);
+        this.onBusyRefusal = onBusyRefusal;
+        this.onIdentified = onIdentified;
+        cancelTimer = channel.schedule(channel::close, HELLO_TIMEOUT_MILLIS);
     }
 
     // -- for any thread
@@ -110,7 +110,7 @@ public final class ClientConnection {
     void send(ResponseFrame frame) {
         if (frame.response() instanceof Response.Refused refused
                 && refused.code() == ErrorCode.BUSY) {
-            refusedBusy.run();
+            onBusyRefusal.run();
         }
         add(frame);
         flush();
@@ -118,16 +118,16 @@ public final class ClientConnection {
 
     /** Attaches this connection to the session, replacing any previous attachment. */
     void attached(SessionId session, SessionLine line) {
-        identified.run();
-        Attachment former = attachment;
+        onIdentified.run();
+        Attachment previous = attachment;
         attachment = new Attachment(session, line);
-        if (former != null && former.line() != line) {
+        if (previous != null && previous.line() != line) {
             // Pushes carry no session id, so the client would attribute the old session's pushes to
-            // the new one.
-            former.line().disconnect(this);
+            // the new session.
+            previous.line().disconnect(this);
         }
         if (isClosed) {
-            // The connection was closed while its request was being committed.
+            // The connection was closed while the new session was being committed.
             line.disconnect(this);
         }
     }
@@ -188,10 +188,10 @@ public final class ClientConnection {
      * @throws ProtocolException if the first request is not Hello
      */
     public void received(RequestFrame frame) {
-        activeSinceIdleCheck = true;
+        wasActiveSinceIdleCheck = true;
         Attachment current = attachment;
         if (current != null) {
-            current.line().heard(this, clock.leaderNanos());
+            current.line().messageReceived(this, clock.leaderNanos());
         }
         int inFlight = ++requestsReceived - channel.answersWritten();
         if (frame.unsupportedField() != 0) {
@@ -200,8 +200,8 @@ public final class ClientConnection {
                     ErrorCode.UNSUPPORTED_VERSION,
                     "this node does not know field %d of %s: upgrade the node"
                             .formatted(frame.unsupportedField(), frame.request().kind()));
-        } else if (!greeted) {
-            greet(frame);
+        } else if (!hasReceivedHello) {
+            handleHello(frame);
         } else if (inFlight > ProtocolLimits.MAX_UNANSWERED_REQUESTS) {
             refuse(frame, ErrorCode.BUSY, "too many requests at once");
         } else if (frame.group() != ProtocolLimits.DEFAULT_GROUP) {
@@ -220,19 +220,19 @@ public final class ClientConnection {
         router.allRead();
     }
 
-    private void greet(RequestFrame frame) {
+    private void handleHello(RequestFrame frame) {
         if (!(frame.request() instanceof Request.Hello hello)) {
             throw new ProtocolException("the first frame must be Hello");
         }
-        greeted = true;
+        hasReceivedHello = true;
         cancelTimer.run();
         scheduleIdleCheck();
-        int common = Math.min(hello.maxVersion(), ProtocolLimits.NEWEST_VERSION);
-        if (ProtocolLimits.VERSION <= common && hello.minVersion() <= common) {
-            version = common;
+        int commonVersion = Math.min(hello.maxVersion(), ProtocolLimits.NEWEST_VERSION);
+        if (ProtocolLimits.VERSION <= commonVersion && hello.minVersion() <= commonVersion) {
+            version = commonVersion;
             caller = Caller.of(channel.address(), channel.certificateName(), hello.login());
-            if (router.isUser(caller)) {
-                identified.run();
+            if (router.isAuthenticated(caller)) {
+                onIdentified.run();
             }
             Response objection = router.objectionTo(caller);
             send(frame.callId(), objection == null ? router.welcome(version) : objection);
@@ -254,7 +254,7 @@ public final class ClientConnection {
     }
 
     private void scheduleIdleCheck() {
-        activeSinceIdleCheck = false;
+        wasActiveSinceIdleCheck = false;
         cancelTimer = channel.schedule(this::closeIfIdle, IDLE_CHECK_MILLIS);
     }
 
@@ -267,7 +267,7 @@ public final class ClientConnection {
                 current != null
                         && current.line().connection() == this
                         && router.isOpen(current.session(), current.line());
-        if (!activeSinceIdleCheck && !hasSession) {
+        if (!wasActiveSinceIdleCheck && !hasSession) {
             close();
         } else {
             scheduleIdleCheck();

@@ -24,19 +24,20 @@ import java.util.function.Function;
 
 /** Carries a {@link ClientConnection} over a Netty channel. Owned by the channel's event loop. */
 final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
+    /** Closes connections of the client port, and logs the reason. */
     static final ConnectionLog CLOSED = new ConnectionLog("client port");
 
-    private final Function<ClientChannel, ClientConnection> opener;
+    private final Function<ClientChannel, ClientConnection> connectionFactory;
     private @Nullable ClientConnection connection;
     private boolean isBroken;
 
-    ClientHandler(Function<ClientChannel, ClientConnection> opener) {
-        this.opener = opener;
+    ClientHandler(Function<ClientChannel, ClientConnection> connectionFactory) {
+        this.connectionFactory = connectionFactory;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        connection = opener.apply(new NettyChannel(ctx.channel()));
+        connection = connectionFactory.apply(new NettyChannel(ctx.channel()));
     }
 
     @Override
@@ -90,13 +91,13 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
      * Sends a refusal and closes the connection. The refusal is a push, because a malformed frame
      * may have no call id.
      */
-    private void closeMalformed(ChannelHandlerContext ctx, String why) {
+    private void closeMalformed(ChannelHandlerContext ctx, String message) {
         if (connection != null) {
-            Response refusal = new Response.Refused(ErrorCode.MALFORMED, why);
+            Response refusal = new Response.Refused(ErrorCode.MALFORMED, message);
             connection.add(new ResponseFrame(ResponseFrame.PUSH, refusal));
             connection.flushNow();
         }
-        CLOSED.close(ctx.channel(), why);
+        CLOSED.close(ctx.channel(), message);
     }
 
     private static final class NettyChannel implements ClientChannel {

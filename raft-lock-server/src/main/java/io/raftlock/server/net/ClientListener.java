@@ -31,8 +31,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Listens on the client port. The port is bound first, so that a conflict is detected before the
- * node writes anything.
+ * Listens on the client port. Binding is separate from accepting connections, so that a port
+ * conflict is detected before the node writes anything.
  */
 public final class ClientListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListener.class);
@@ -47,23 +47,23 @@ public final class ClientListener implements AutoCloseable {
      */
     static final int MAX_REFUSING = 64;
 
-    private static final WriteBufferWaterMark UNREAD_ANSWERS =
+    private static final WriteBufferWaterMark RESPONSE_WATER_MARK =
             new WriteBufferWaterMark(128 << 10, 256 << 10);
     private static final int BACKLOG = 4_096;
-    private static final long STOP_MILLIS = 1_000;
+    private static final long STOP_TIMEOUT_MILLIS = 1_000;
     private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final int maxConnections;
     private final @Nullable TlsPort tls;
     private final ConnectionLimit limit;
-    private final AtomicInteger refusing = new AtomicInteger();
-    private final AtomicLong accepted = new AtomicLong();
-    private final AtomicLong refusedBusy = new AtomicLong();
-    private final AtomicLong warnedNanos =
+    private final AtomicInteger pendingRefusals = new AtomicInteger();
+    private final AtomicLong acceptedCount = new AtomicLong();
+    private final AtomicLong busyRefusalCount = new AtomicLong();
+    private final AtomicLong lastWarningNanos =
             new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
     private final EventLoopGroup loops;
     private volatile @Nullable FrontEnd frontEnd;
-    private @Nullable Channel listening;
+    private @Nullable Channel serverChannel;
 
     /**
      * Creates a listener that is not yet bound.
@@ -85,12 +85,12 @@ public final class ClientListener implements AutoCloseable {
      * @throws IOException if the address cannot be bound, for example because it is in use
      */
     public void bind(InetSocketAddress address) throws IOException {
-        ChannelFuture bound =
+        ChannelFuture bindFuture =
                 Sockets.server()
                         .group(loops)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.AUTO_READ, false)
-                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNREAD_ANSWERS)
+                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, RESPONSE_WATER_MARK)
                         .childHandler(
                                 new ChannelInitializer<Channel>() {
                                     @Override
@@ -100,17 +100,17 @@ public final class ClientListener implements AutoCloseable {
                                 })
                         .bind(address)
                         .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException("cannot listen on " + address, bound.cause());
+        if (!bindFuture.isSuccess()) {
+            throw new IOException("cannot listen on " + address, bindFuture.cause());
         }
-        listening = bound.channel();
+        serverChannel = bindFuture.channel();
     }
 
     /** Starts to accept connections. */
-    public void open(FrontEnd to) {
-        frontEnd = to;
-        if (listening != null) {
-            listening.config().setAutoRead(true);
+    public void open(FrontEnd frontEnd) {
+        this.frontEnd = frontEnd;
+        if (serverChannel != null) {
+            serverChannel.config().setAutoRead(true);
         }
     }
 
@@ -131,12 +131,12 @@ public final class ClientListener implements AutoCloseable {
      * thread.
      */
     public long acceptedConnections() {
-        return accepted.get();
+        return acceptedCount.get();
     }
 
     /** Returns the number of requests refused with BUSY since startup. For use by any thread. */
     public long refusedBusy() {
-        return refusedBusy.get();
+        return busyRefusalCount.get();
     }
 
     /**
@@ -151,26 +151,26 @@ public final class ClientListener implements AutoCloseable {
     }
 
     void accept(Channel channel, long nowNanos) {
-        FrontEnd to = frontEnd;
-        accepted.incrementAndGet();
-        if (to == null) {
+        FrontEnd currentFrontEnd = frontEnd;
+        acceptedCount.incrementAndGet();
+        if (currentFrontEnd == null) {
             channel.close();
         } else if (limit.admit(channel, nowNanos)) {
             addHandlers(
                     channel,
                     new Backpressure(ClientHandler.CLOSED),
                     new ClientHandler(
-                            opened ->
-                                    to.open(
-                                            opened,
-                                            refusedBusy::incrementAndGet,
+                            clientChannel ->
+                                    currentFrontEnd.open(
+                                            clientChannel,
+                                            busyRefusalCount::incrementAndGet,
                                             () -> limit.trust(channel))));
         } else {
             boolean isAtLimit = limit.count() >= maxConnections;
             if (isAtLimit) {
                 warnOfLimit(channel, nowNanos);
             }
-            if (mayAwaitRefusal(channel)) {
+            if (tryReserveRefusalSlot(channel)) {
                 addHandlers(
                         channel,
                         new FirstRequestTimeout(),
@@ -183,12 +183,16 @@ public final class ClientListener implements AutoCloseable {
         }
     }
 
-    /** Reserves a refusal slot until the connection closes, or returns false if none is free. */
-    private boolean mayAwaitRefusal(Channel channel) {
-        if (refusing.getAndUpdate(count -> Math.min(count + 1, MAX_REFUSING)) == MAX_REFUSING) {
+    /**
+     * Reserves one of the {@link #MAX_REFUSING} slots until the connection closes, or returns false
+     * if none is free.
+     */
+    private boolean tryReserveRefusalSlot(Channel channel) {
+        if (pendingRefusals.getAndUpdate(count -> Math.min(count + 1, MAX_REFUSING))
+                == MAX_REFUSING) {
             return false;
         }
-        channel.closeFuture().addListener(closed -> refusing.decrementAndGet());
+        channel.closeFuture().addListener(closed -> pendingRefusals.decrementAndGet());
         return true;
     }
 
@@ -199,8 +203,8 @@ public final class ClientListener implements AutoCloseable {
                     tls == null
                             ? new PlainPort("client port")
                             : tls.entrance(
-                                    plain ->
-                                            plain.replace(
+                                    plainPipeline ->
+                                            plainPipeline.replace(
                                                     connection,
                                                     null,
                                                     RefusedConnection.withoutTls())));
@@ -209,15 +213,15 @@ public final class ClientListener implements AutoCloseable {
         pipeline.addLast(guard, connection);
     }
 
-    private void warnOfLimit(Channel refused, long nowNanos) {
-        long last = warnedNanos.get();
+    private void warnOfLimit(Channel channel, long nowNanos) {
+        long last = lastWarningNanos.get();
         if (nowNanos - last >= WARNING_INTERVAL_NANOS
-                && warnedNanos.compareAndSet(last, nowNanos)) {
+                && lastWarningNanos.compareAndSet(last, nowNanos)) {
             LOG.warn(
                     "closed a new connection from {}, as limits.connections is {} and that many"
                             + " are open: raise it, or have each application use one client for"
                             + " all its locks",
-                    refused.remoteAddress(),
+                    channel.remoteAddress(),
                     maxConnections);
         }
     }
@@ -225,9 +229,9 @@ public final class ClientListener implements AutoCloseable {
     /** Closes the port and all connections. */
     @Override
     public void close() {
-        if (listening != null) {
-            listening.close().awaitUninterruptibly(STOP_MILLIS);
+        if (serverChannel != null) {
+            serverChannel.close().awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
         }
-        Sockets.stop(loops).awaitUninterruptibly(2 * STOP_MILLIS);
+        Sockets.stop(loops).awaitUninterruptibly(2 * STOP_TIMEOUT_MILLIS);
     }
 }

@@ -38,8 +38,8 @@ final class ClientQuotas {
     private final Map<ClientConnection, Client> byConnection = new ConcurrentHashMap<>();
     private volatile QuotaTable table = QuotaTable.EMPTY;
 
-    void use(QuotaTable current) {
-        table = current;
+    void setTable(QuotaTable newTable) {
+        table = newTable;
     }
 
     void opened(ClientConnection connection) {
@@ -66,24 +66,28 @@ final class ClientQuotas {
     synchronized @Nullable String admit(ClientConnection connection, String name) {
         String objection = objectionTo(connection, name);
         if (objection == null) {
-            count(connection, name);
+            addConnection(connection, name);
         }
         return objection;
     }
 
     /**
-     * Counts a new connection of an open session. It is never refused, or the session would lose
-     * its locks.
+     * Counts a new connection of an open session. The connection is never refused, because the
+     * session would then lose its locks.
      *
-     * @param former the session's previous connection, which may be half-open; closed if the quota
-     *     does not allow both
+     * @param previousConnection the session's previous connection, which may be half-open; closed
+     *     if the quota does not allow both
      */
     synchronized void readmit(
-            ClientConnection connection, String name, @Nullable ClientConnection former) {
-        if (former != null && former != connection && objectionTo(connection, name) != null) {
-            former.close();
+            ClientConnection connection,
+            String name,
+            @Nullable ClientConnection previousConnection) {
+        if (previousConnection != null
+                && previousConnection != connection
+                && objectionTo(connection, name) != null) {
+            previousConnection.close();
         }
-        count(connection, name);
+        addConnection(connection, name);
     }
 
     private @Nullable String objectionTo(ClientConnection connection, String name) {
@@ -97,7 +101,7 @@ final class ClientQuotas {
                         client == null ? 1 : client.connections + 1);
     }
 
-    private void count(ClientConnection connection, String name) {
+    private void addConnection(ClientConnection connection, String name) {
         // The connection may have been closed in the meantime.
         if (byConnection.containsKey(connection)) {
             Client client = byName.computeIfAbsent(name, Client::new);

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 /** Tracks the newest log format that all members can read. For use by any thread. */
 final class CommonFormat {
     /**
-     * The time allowed for a new leader to learn which formats the members support, as it must when
-     * a cluster first starts.
+     * The time allowed for a new leader to learn which formats the members support, which is
+     * unknown when a cluster first starts.
      */
     private static final long DISCOVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -29,7 +29,7 @@ final class CommonFormat {
     private volatile long leaderSinceNanos;
 
     /** The newest format that all members are known to support. Never decreases. */
-    private volatile int known = Snapshot.FIRST_FORMAT;
+    private volatile int knownFormat = Snapshot.FIRST_FORMAT;
 
     CommonFormat(ReplicatedLog log, NodeClock clock) {
         this.log = log;
@@ -41,11 +41,11 @@ final class CommonFormat {
         leaderSinceNanos = clock.nanos();
     }
 
-    boolean includes(int format) {
-        if (format > known) {
-            known = log.read(LockStateMachine::format);
+    boolean supports(int format) {
+        if (format > knownFormat) {
+            knownFormat = log.read(LockStateMachine::format);
         }
-        return format <= known;
+        return format <= knownFormat;
     }
 
     /** Returns why the command cannot be proposed, or null if it can. */
@@ -53,9 +53,9 @@ final class CommonFormat {
         return objectionTo(command.requiredFormat());
     }
 
-    /** Returns why that format cannot be used, or null if it can. */
+    /** Returns why the given format cannot be used, or null if it can. */
     Response.@Nullable Refused objectionTo(int format) {
-        if (includes(format)) {
+        if (supports(format)) {
             return null;
         }
         return clock.nanos() - leaderSinceNanos < DISCOVERY_NANOS

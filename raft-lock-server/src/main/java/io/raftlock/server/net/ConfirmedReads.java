@@ -19,7 +19,7 @@ import java.util.function.Function;
  * any thread.
  */
 final class ConfirmedReads {
-    private static final int MAX_WAITING = 65_536;
+    private static final int MAX_PENDING_READS = 65_536;
 
     /**
      * A pending read.
@@ -35,7 +35,7 @@ final class ConfirmedReads {
     private final Answers answers;
 
     // Guarded by this.
-    private List<Read> waiting = new ArrayList<>();
+    private List<Read> pendingReads = new ArrayList<>();
     private boolean isConfirming;
 
     ConfirmedReads(ReplicatedLog log, Answers answers) {
@@ -46,10 +46,10 @@ final class ConfirmedReads {
     /** Queues the read, or returns false if the queue is full. */
     boolean submit(Read read) {
         synchronized (this) {
-            if (waiting.size() >= MAX_WAITING) {
+            if (pendingReads.size() >= MAX_PENDING_READS) {
                 return false;
             }
-            waiting.add(read);
+            pendingReads.add(read);
             if (isConfirming) {
                 return true;
             }
@@ -62,8 +62,8 @@ final class ConfirmedReads {
     private void confirmNext() {
         List<Read> batch;
         synchronized (this) {
-            batch = waiting;
-            waiting = new ArrayList<>();
+            batch = pendingReads;
+            pendingReads = new ArrayList<>();
             isConfirming = !batch.isEmpty();
         }
         if (!batch.isEmpty()) {
@@ -79,14 +79,14 @@ final class ConfirmedReads {
     }
 
     private void answer(List<Read> batch, boolean isConfirmed) {
-        Set<ClientConnection> written = new LinkedHashSet<>();
+        Set<ClientConnection> connectionsToFlush = new LinkedHashSet<>();
         for (Read read : batch) {
             Response response = isConfirmed ? log.read(read.query()) : answers.notLeader();
             if (response != null) {
                 read.from().add(new ResponseFrame(read.callId(), response));
-                written.add(read.from());
+                connectionsToFlush.add(read.from());
             }
         }
-        written.forEach(ClientConnection::flush);
+        connectionsToFlush.forEach(ClientConnection::flush);
     }
 }

@@ -28,7 +28,7 @@ final class ConnectedSessions implements LastHeard {
     @Override
     public OptionalLong lastHeardNanos(SessionId session) {
         SessionLine line = lines.get(session);
-        return line == null ? OptionalLong.empty() : OptionalLong.of(line.heardNanos());
+        return line == null ? OptionalLong.empty() : OptionalLong.of(line.lastHeardNanos());
     }
 
     /** Attaches the session to the connection, replacing its previous connection. */
@@ -36,7 +36,7 @@ final class ConnectedSessions implements LastHeard {
         long leaderNanos = clock.leaderNanos();
         return lines.compute(
                 session,
-                (same, line) -> {
+                (id, line) -> {
                     if (line == null) {
                         return new SessionLine(connection, leaderNanos);
                     }
@@ -45,6 +45,10 @@ final class ConnectedSessions implements LastHeard {
                 });
     }
 
+    /**
+     * Returns whether the given {@link SessionLine} is still current. It is discarded when the
+     * session ends or this node steps down.
+     */
     boolean isOpen(SessionId session, SessionLine line) {
         return lines.get(session) == line;
     }
@@ -72,7 +76,8 @@ final class ConnectedSessions implements LastHeard {
         return line == null
                 ? SessionSummary.NOT_HEARD
                 : Math.max(
-                        0, TimeUnit.NANOSECONDS.toMillis(clock.leaderNanos() - line.heardNanos()));
+                        0,
+                        TimeUnit.NANOSECONDS.toMillis(clock.leaderNanos() - line.lastHeardNanos()));
     }
 
     /** Returns the connection that gets the session's pushes, or null. */

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * Defers non-blocking acquires ("tries") of cached locks. Only the caching client knows whether
- * such a lock is in use, so a try is proposed once that client has responded to a recall, or after
- * a timeout. For use by any thread.
+ * such a lock is in use, so a try is proposed once that client has responded to a recall (a request
+ * to give the lock up), or after a timeout. For use by any thread.
  */
 final class DeferredTries {
     static final long MAX_WAIT_MILLIS = 1_000;
@@ -29,24 +29,24 @@ final class DeferredTries {
     /** A deferred try. Compared by identity, because a request can be retried. */
     private static final class Try {
         private final ClientConnection from;
-        private final List<Grant> cached;
-        private final Runnable propose;
+        private final List<Grant> cachedHolds;
+        private final Runnable proposeAction;
 
-        Try(ClientConnection from, List<Grant> cached, Runnable propose) {
+        Try(ClientConnection from, List<Grant> cachedHolds, Runnable proposeAction) {
             this.from = from;
-            this.cached = cached;
-            this.propose = propose;
+            this.cachedHolds = cachedHolds;
+            this.proposeAction = proposeAction;
         }
 
         Stream<Claim> claims() {
-            return cached.stream().map(Grant::claim);
+            return cachedHolds.stream().map(Grant::claim);
         }
     }
 
     private final ReplicatedLog log;
     private final ConnectedSessions sessions;
     private final int capacity;
-    private final Set<Try> waiting = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final Set<Try> pendingTries = Collections.synchronizedSet(new LinkedHashSet<>());
 
     DeferredTries(ReplicatedLog log, ConnectedSessions sessions, int capacity) {
         this.capacity = capacity;
@@ -62,70 +62,76 @@ final class DeferredTries {
     boolean submit(
             ClientConnection from,
             Request.Numbered request,
-            List<LockName> wanted,
-            Runnable propose) {
-        // Added during the read, so that no release is applied in between and missed.
-        Try deferred =
-                log.read(state -> add(new Try(from, state.cachedHolds(request, wanted), propose)))
+            List<LockName> names,
+            Runnable proposeAction) {
+        // Register the try inside the read, so that it cannot miss a release of the cached holds.
+        Try attempt =
+                log.read(
+                                state ->
+                                        add(
+                                                new Try(
+                                                        from,
+                                                        state.cachedHolds(request, names),
+                                                        proposeAction)))
                         .orElse(null);
-        if (deferred == null) {
+        if (attempt == null) {
             return false;
         }
-        if (deferred.cached.isEmpty()) {
-            propose.run();
+        if (attempt.cachedHolds.isEmpty()) {
+            proposeAction.run();
             return true;
         }
-        for (Grant hold : deferred.cached) {
+        for (Grant hold : attempt.cachedHolds) {
             sessions.recall(
                     hold.claim().session(),
                     new Response.Recall(hold.claim().number(), hold.token(), 0, ""),
                     ClientConnection::flushNow);
         }
-        from.schedule(() -> resume(deferred), MAX_WAIT_MILLIS);
+        from.schedule(() -> resume(attempt), MAX_WAIT_MILLIS);
         return true;
     }
 
     /**
      * Registers the try if it has to wait. Returns the try, or empty if there is no room for it.
      */
-    private Optional<Try> add(Try deferred) {
-        if (!deferred.cached.isEmpty()) {
-            if (waiting.size() >= capacity) {
+    private Optional<Try> add(Try attempt) {
+        if (!attempt.cachedHolds.isEmpty()) {
+            if (pendingTries.size() >= capacity) {
                 return Optional.empty();
             }
-            waiting.add(deferred);
+            pendingTries.add(attempt);
         }
-        return Optional.of(deferred);
+        return Optional.of(attempt);
     }
 
     /** Resumes the tries whose cached locks have all been released. */
-    void check(LockStateMachine state) {
-        if (waiting.isEmpty()) {
+    void resumeReleased(LockStateMachine state) {
+        if (pendingTries.isEmpty()) {
             return;
         }
         Predicate<Claim> isGone =
                 claim ->
                         state.claimState(claim.session(), claim.number())
                                 instanceof ClaimState.Gone;
-        List.copyOf(waiting).stream()
+        List.copyOf(pendingTries).stream()
                 .filter(each -> each.claims().allMatch(isGone))
                 .forEach(this::resume);
     }
 
     /** Resumes the tries for a lock that the caching client reports as in use. */
     void inUse(SessionId session, LockName name) {
-        Predicate<Claim> isUsed =
+        Predicate<Claim> isInUse =
                 claim -> claim.session().equals(session) && claim.name().equals(name);
-        List.copyOf(waiting).stream()
-                .filter(each -> each.claims().anyMatch(isUsed))
+        List.copyOf(pendingTries).stream()
+                .filter(each -> each.claims().anyMatch(isInUse))
                 .forEach(this::resume);
     }
 
-    private void resume(Try deferred) {
-        if (waiting.remove(deferred)) {
-            deferred.from.schedule(
+    private void resume(Try attempt) {
+        if (pendingTries.remove(attempt)) {
+            attempt.from.schedule(
                     () -> {
-                        deferred.propose.run();
+                        attempt.proposeAction.run();
                         log.appendOffered();
                     },
                     0);

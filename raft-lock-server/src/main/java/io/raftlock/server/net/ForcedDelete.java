@@ -28,10 +28,10 @@ final class ForcedDelete {
     private final List<LockName> unknown = new ArrayList<>();
     private final Consumer<Result> listener;
     private @Nullable Verdict failure;
-    private int outstanding;
+    private int pendingVerdicts;
 
-    private ForcedDelete(int outstanding, Consumer<Result> listener) {
-        this.outstanding = outstanding;
+    private ForcedDelete(int pendingVerdicts, Consumer<Result> listener) {
+        this.pendingVerdicts = pendingVerdicts;
         this.listener = listener;
     }
 
@@ -46,16 +46,16 @@ final class ForcedDelete {
             List<LockName> names,
             UnaryOperator<Command> attribution,
             Consumer<Result> listener) {
-        ForcedDelete all = new ForcedDelete(names.size(), listener);
+        ForcedDelete deletion = new ForcedDelete(names.size(), listener);
         for (LockName name : names) {
             log.offer(
                     attribution.apply(new Command.ForceDelete(name)),
-                    verdict -> all.settled(name, verdict));
+                    verdict -> deletion.recordVerdict(name, verdict));
         }
         log.appendOffered();
     }
 
-    private synchronized void settled(LockName name, Verdict verdict) {
+    private synchronized void recordVerdict(LockName name, Verdict verdict) {
         if (!(verdict instanceof Verdict.Done done)) {
             failure = verdict;
             if (!verdict.isWithoutEffect()) {
@@ -64,8 +64,8 @@ final class ForcedDelete {
         } else if (done.outcome() instanceof Outcome.Done) {
             deleted.add(name);
         }
-        outstanding--;
-        if (outstanding == 0) {
+        pendingVerdicts--;
+        if (pendingVerdicts == 0) {
             boolean isPartial = failure != null && !(deleted.isEmpty() && unknown.isEmpty());
             listener.accept(
                     new Result(

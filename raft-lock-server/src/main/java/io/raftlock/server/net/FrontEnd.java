@@ -52,13 +52,14 @@ public final class FrontEnd {
     /**
      * Serves a new connection. Must be called on its event loop.
      *
-     * @param refusedBusy called, on any thread, for each request refused with BUSY
-     * @param identified called, on any thread, when the caller authenticates as a user or attaches
-     *     to a session
+     * @param onBusyRefusal called, on any thread, for each request refused with BUSY
+     * @param onIdentified called, on any thread, when the caller authenticates as a user or
+     *     attaches to a session
      */
-    public ClientConnection open(ClientChannel channel, Runnable refusedBusy, Runnable identified) {
+    public ClientConnection open(
+            ClientChannel channel, Runnable onBusyRefusal, Runnable onIdentified) {
         ClientConnection connection =
-                new ClientConnection(router, channel, clock, refusedBusy, identified);
+                new ClientConnection(router, channel, clock, onBusyRefusal, onIdentified);
         router.opened(connection);
         return connection;
     }
@@ -122,13 +123,13 @@ public final class FrontEnd {
      * Sets the observer of the time from each acquire's arrival to its grant. Must be called before
      * the log starts.
      */
-    public void measureAcquires(LongConsumer nanos) {
-        router.locks().times().reportTo(nanos);
+    public void measureAcquires(LongConsumer nanosObserver) {
+        router.locks().times().reportTo(nanosObserver);
     }
 
     /** Sets the observer of the time that each listing spends reading the state. */
-    public void measureLists(LongConsumer nanos) {
-        router.inspections().reportTo(nanos);
+    public void measureLists(LongConsumer nanosObserver) {
+        router.inspections().reportTo(nanosObserver);
     }
 
     /** Sets the handler for history requests. Must be called before clients are served. */

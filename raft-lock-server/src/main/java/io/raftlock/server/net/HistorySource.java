@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 
 /** Answers requests for past holds and the busiest locks. For use by any thread; never blocks. */
 public interface HistorySource {
+    /** Refuses all requests, for a node whose history is disabled. */
     HistorySource NONE =
             (request, isVisible) ->
                     CompletableFuture.completedFuture(
@@ -25,6 +26,6 @@ public interface HistorySource {
      */
     CompletableFuture<Response> ask(Request request, Predicate<String> isVisible);
 
-    /** Counts a failed try that was answered without a log entry. */
+    /** Counts a failed non-blocking acquire that was answered without a log entry. */
     default void failedUnlogged(LockName name) {}
 }

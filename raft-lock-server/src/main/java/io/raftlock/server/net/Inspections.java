@@ -21,6 +21,7 @@ import java.util.function.LongConsumer;
 
 /** Serves queries about locks and sessions on the leader. For use by any thread. */
 final class Inspections {
+    /** The first protocol version whose clients are told when each wait began. */
     private static final int WAIT_TIMES_VERSION = 3;
 
     private final ReplicatedLog log;
@@ -29,7 +30,7 @@ final class Inspections {
     private final Administration administration;
     private final Answers answers;
     private final AcquireTimes times;
-    private volatile LongConsumer listReadNanos = nanos -> {};
+    private volatile LongConsumer listReadObserver = nanos -> {};
     private volatile HistorySource history = HistorySource.NONE;
 
     Inspections(
@@ -48,7 +49,7 @@ final class Inspections {
     }
 
     void reportTo(LongConsumer observer) {
-        listReadNanos = observer;
+        listReadObserver = observer;
     }
 
     /**
@@ -59,7 +60,8 @@ final class Inspections {
         log.confirmLeadership(
                 confirmed -> {
                     if (confirmed) {
-                        Response response = answer(from, frame.request(), query, same -> same);
+                        Response response =
+                                queryAsCaller(from, frame.request(), query, same -> same);
                         from.send(answers.fromState(frame, state -> response));
                     } else {
                         from.send(frame.callId(), answers.notLeader());
@@ -72,8 +74,8 @@ final class Inspections {
     }
 
     /**
-     * Answers from the history. A follower does so only to fill the leader's gaps, and only while
-     * it hears from the leader, so that its copy of the rights is recent.
+     * Answers from the history. A follower does so only to fill gaps in the leader's history, and
+     * only while it hears from the leader, so that its copy of the rights is recent.
      */
     void history(ClientConnection from, RequestFrame frame) {
         Request request = frame.request();
@@ -81,7 +83,7 @@ final class Inspections {
                 mayAnswer -> {
                     CompletableFuture<Response> response =
                             mayAnswer
-                                    ? answer(
+                                    ? queryAsCaller(
                                             from,
                                             request,
                                             view -> view.history(request),
@@ -100,21 +102,21 @@ final class Inspections {
         }
     }
 
-    private <T> T answer(
+    private <T> T queryAsCaller(
             ClientConnection from,
             Request request,
             Function<View, T> query,
-            Function<Response, T> refusal) {
+            Function<Response, T> wrapRefusal) {
         Caller caller = from.caller();
         if (request instanceof Request.Inspection inspection && !inspection.secret().isEmpty()) {
             Response.Refused objection = administration.objectionTo(inspection.secret());
             return objection == null
                     ? query.apply(new View(from, Permissions.BY_SECRET, request))
-                    : refusal.apply(permissions.denied(caller, objection.message()));
+                    : wrapRefusal.apply(permissions.denied(caller, objection.message()));
         }
         User user = permissions.user(caller);
         return user == null
-                ? refusal.apply(permissions.denied(caller, caller.authenticationFailure()))
+                ? wrapRefusal.apply(permissions.denied(caller, caller.authenticationFailure()))
                 : query.apply(new View(from, user, request));
     }
 
@@ -123,14 +125,14 @@ final class Inspections {
         private final Caller caller;
         private final User user;
         private final long clockMillis = clock.clusterMillis();
-        private final boolean showsWaits;
+        private final boolean showsWaitTimes;
 
         private View(ClientConnection from, User user, Request request) {
             caller = from.caller();
             this.user = user;
             // Older CLI versions, and programs that use DescribeLock, would mistake the start of a
             // wait for the start of a hold.
-            showsWaits =
+            showsWaitTimes =
                     from.version() >= WAIT_TIMES_VERSION && request instanceof Request.Inspection;
         }
 
@@ -149,7 +151,7 @@ final class Inspections {
         }
 
         Listing listing() {
-            return new Listing(log, user, clockMillis, this::waitingSince, listReadNanos);
+            return new Listing(log, user, clockMillis, this::waitingSince, listReadObserver);
         }
 
         private CompletableFuture<Response> history(Request request) {
@@ -179,7 +181,7 @@ final class Inspections {
         }
 
         private long waitingSince(Claim wait) {
-            return showsWaits ? times.waitingSinceMillis(wait, clockMillis) : 0;
+            return showsWaitTimes ? times.waitingSinceMillis(wait, clockMillis) : 0;
         }
 
         private Response describe(LockName lock, Function<LockDescription, Response> description) {

@@ -24,7 +24,7 @@ final class KeyRequests {
     private final LockRequests locks;
     private final ConfirmedReads reads;
     private final RedlockWatch redlock;
-    private volatile Consumer<LockName> failedTry = name -> {};
+    private volatile Consumer<LockName> failedTryObserver = name -> {};
 
     KeyRequests(
             ReplicatedLog log,
@@ -41,30 +41,35 @@ final class KeyRequests {
         redlock = new RedlockWatch(log);
     }
 
-    /** Sets the observer of failed tries that leave no log entry. */
+    /** Sets the observer of failed non-blocking acquires that leave no log entry. */
     void reportTo(Consumer<LockName> observer) {
-        failedTry = observer;
+        failedTryObserver = observer;
     }
 
     /**
-     * Serves a try for a held key from a linearizable read. Any other request goes through the log.
+     * Serves a transaction of which no earlier attempt can have taken effect. If it would change
+     * nothing, as when it tries to acquire a held key, it is answered from a linearizable read.
+     * Otherwise it goes through the log.
      */
     void firstAttempt(ClientConnection from, long callId, Request.Transact request) {
         redlock.observe(request, clock.nanos());
-        // Checked twice, so that a try for a free key does not wait for a confirmation first.
-        if (log.read(state -> result(state, request) == null)
+        // Check the state before the leadership confirmation as well as after it, so that
+        // acquiring a free key does not wait for the confirmation.
+        if (log.read(state -> resultIfReadOnly(state, request) == null)
                 || !reads.submit(
                         new ConfirmedReads.Read(
-                                from, callId, state -> answer(from, callId, request, state)))) {
+                                from,
+                                callId,
+                                state -> answerOrPropose(from, callId, request, state)))) {
             locks.handle(from, callId, request);
         }
     }
 
-    private @Nullable Response answer(
+    private @Nullable Response answerOrPropose(
             ClientConnection from, long callId, Request.Transact request, LockStateMachine state) {
-        KeyResult result = result(state, request);
+        KeyResult result = resultIfReadOnly(state, request);
         if (result != null) {
-            request.transaction().taken().forEach(failedTry);
+            request.transaction().taken().forEach(failedTryObserver);
             return new Response.Transacted(result);
         }
         from.schedule(
@@ -76,7 +81,7 @@ final class KeyRequests {
         return null;
     }
 
-    private @Nullable KeyResult result(LockStateMachine state, Request.Transact request) {
+    private @Nullable KeyResult resultIfReadOnly(LockStateMachine state, Request.Transact request) {
         return state.keyReads().resultIfIdle(request, clock.clusterMillis());
     }
 

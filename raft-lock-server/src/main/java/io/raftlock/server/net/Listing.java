@@ -24,7 +24,7 @@ import java.util.function.ToLongFunction;
 /**
  * Builds the listings that are visible to one user.
  *
- * @param waitingSinceMillis see {@link Inventory#withWaitTimes}
+ * @param waitingSinceMillis returns when a wait began; see {@link Inventory#withWaitTimes}
  * @param readNanos receives the duration of each read of the state
  */
 record Listing(
@@ -44,28 +44,31 @@ record Listing(
      * differently.
      */
     Response locks(Request.ListLocks request) {
-        String start = log.leadership().term() + "-";
-        long after = position(request.cursor(), start);
-        if (after < 0) {
+        String cursorPrefix = log.leadership().term() + "-";
+        long startAfter = position(request.cursor(), cursorPrefix);
+        if (startAfter < 0) {
             return staleCursor();
         }
         Page<LockSummary> page = Page.ofLocks(request.most());
         OptionalLong next =
-                LockScan.read(after, this::visit).offer(visible(request.prefix()), page::add);
-        return new Response.Locks(clockMillis, page.items(), cursor(start, next));
+                LockScan.read(startAfter, this::visit)
+                        .offer(visibleWithPrefix(request.prefix()), page::add);
+        return new Response.Locks(clockMillis, page.items(), cursor(cursorPrefix, next));
     }
 
     Response waits(Request.DescribeWaits request) {
         Page<LockSummary> page = Page.ofLocks(Integer.MAX_VALUE);
-        Predicate<LockName> isWanted = visible(request.prefix());
-        Predicate<LockSummary> add = page::add;
-        boolean isComplete = read(inventory -> inventory.awaited(isWanted, MAX_PARTIES, add));
+        Predicate<LockName> isVisible = visibleWithPrefix(request.prefix());
+        Predicate<LockSummary> addToPage = page::add;
+        boolean isComplete =
+                read(inventory -> inventory.awaited(isVisible, MAX_PARTIES, addToPage));
         return new Response.Waits(clockMillis, page.items(), isComplete);
     }
 
     Response locksOfSession(SessionId session) {
         Page<LockSummary> page = Page.ofLocks(Integer.MAX_VALUE);
-        boolean isComplete = read(inventory -> inventory.locksOf(session, visible(""), page::add));
+        boolean isComplete =
+                read(inventory -> inventory.locksOf(session, visibleWithPrefix(""), page::add));
         return new Response.Waits(clockMillis, page.items(), isComplete);
     }
 
@@ -76,27 +79,31 @@ record Listing(
                         user,
                         request.prefix(),
                         request.cursor(),
-                        after -> read(inventory -> inventory.stored(after, scan::offer)));
+                        startAfter -> read(inventory -> inventory.stored(startAfter, scan::offer)));
         return new Response.Stored(clockMillis, scan.entries(), cursor);
     }
 
-    private Predicate<LockName> visible(String prefix) {
+    private Predicate<LockName> visibleWithPrefix(String prefix) {
         return name ->
                 name.value().startsWith(prefix) && user.may(Right.Action.INSPECT, name.value());
     }
 
-    /** Returns a page of sessions: the user's own, or all if it may inspect all locks. */
+    /**
+     * Returns a page of sessions: the user's own, or all sessions if the user may inspect all
+     * locks.
+     */
     Response sessions(Request.ListSessions request, Function<SessionId, Long> silentMillis) {
-        long after = position(request.cursor(), "");
-        if (after < 0) {
+        long startAfter = position(request.cursor(), "");
+        if (startAfter < 0) {
             return staleCursor();
         }
-        boolean seesAll = user.may(Right.Action.INSPECT, "");
+        boolean mayInspectAll = user.may(Right.Action.INSPECT, "");
         Predicate<SessionSummary> isHidden =
-                session -> !seesAll && !session.user().equals(user.name());
+                session -> !mayInspectAll && !session.user().equals(user.name());
         Page<SessionSummary> page = Page.ofSessions(request.most());
-        Predicate<SessionSummary> add = isHidden.or(page::add);
-        OptionalLong next = read(inventory -> inventory.sessions(after, silentMillis, add));
+        Predicate<SessionSummary> addToPage = isHidden.or(page::add);
+        OptionalLong next =
+                read(inventory -> inventory.sessions(startAfter, silentMillis, addToPage));
         return new Response.Sessions(page.items(), cursor("", next));
     }
 
@@ -112,25 +119,27 @@ record Listing(
         return log.read(
                 state -> {
                     long startNanos = System.nanoTime();
-                    T read = reader.apply(state.inventory().withWaitTimes(waitingSinceMillis));
+                    T result = reader.apply(state.inventory().withWaitTimes(waitingSinceMillis));
                     readNanos.accept(System.nanoTime() - startNanos);
-                    return read;
+                    return result;
                 });
     }
 
-    private static String cursor(String start, OptionalLong position) {
-        return position.isEmpty() ? "" : start + position.getAsLong();
+    private static String cursor(String cursorPrefix, OptionalLong position) {
+        return position.isEmpty() ? "" : cursorPrefix + position.getAsLong();
     }
 
     /**
      * Returns the cursor's position, or a negative number if this leader did not issue the cursor.
      */
-    private static long position(String cursor, String start) {
+    private static long position(String cursor, String cursorPrefix) {
         if (cursor.isEmpty()) {
             return 0;
         }
         try {
-            return cursor.startsWith(start) ? Long.parseLong(cursor.substring(start.length())) : -1;
+            return cursor.startsWith(cursorPrefix)
+                    ? Long.parseLong(cursor.substring(cursorPrefix.length()))
+                    : -1;
         } catch (NumberFormatException malformed) {
             return -1;
         }

@@ -38,7 +38,7 @@ final class LockDescription {
      * Returns all holds and waits.
      *
      * @param clockMillis the cluster clock
-     * @param waitingSinceMillis see {@link Inventory#withWaitTimes}
+     * @param waitingSinceMillis returns when a wait began; see {@link Inventory#withWaitTimes}
      */
     Response details(LockName name, long clockMillis, ToLongFunction<Claim> waitingSinceMillis) {
         Inventory inventory = state.inventory().withWaitTimes(waitingSinceMillis);

@@ -52,7 +52,10 @@ final class LockRequests {
     /** Whether the replicated key limits match this node's configuration. */
     private volatile boolean areKeyLimitsSet;
 
-    /** While no lock is cached, tries need not look at the state. */
+    /**
+     * Whether any lock may be cached. If not, non-blocking acquires ("tries") bypass {@link
+     * DeferredTries}, which saves a read of the state.
+     */
     private volatile boolean isAnyCached = true;
 
     LockRequests(
@@ -86,9 +89,9 @@ final class LockRequests {
         isAnyCached =
                 log.read(
                         state -> {
-                            quotas.use(state.quotas().table());
+                            quotas.setTable(state.quotas().table());
                             memory.observe(state);
-                            tries.check(state);
+                            tries.resumeReleased(state);
                             areKeyLimitsSet =
                                     state.keyLimits()
                                             .withLongest(0)
@@ -119,8 +122,8 @@ final class LockRequests {
     }
 
     /**
-     * Records the refusal in the log to make it final. An earlier attempt could still arrive after
-     * all members have been upgraded.
+     * Records the refusal in the log to make it final. Otherwise a delayed attempt of the same
+     * request could take effect after all members have been upgraded.
      */
     private void refuse(
             ClientConnection from, long callId, Command.Numbered command, Response refusal) {
@@ -146,14 +149,14 @@ final class LockRequests {
         }
         LockRequest lock = request.lock();
         if (lock.terms().hasCaching()
-                && (OlderVersions.isVersion1(from) || !format.includes(Snapshot.RECALLS_FORMAT))) {
+                && (OlderVersions.isVersion1(from) || !format.supports(Snapshot.RECALLS_FORMAT))) {
             lock = lock.withCaching(false, List.of());
         }
-        if (lock.terms().isUntimed() && !format.includes(Snapshot.KINDS_FORMAT)) {
+        if (lock.terms().isUntimed() && !format.supports(Snapshot.KINDS_FORMAT)) {
             lock = lock.timed();
         }
         ExtraTerms extras = command.extras();
-        if (!extras.isEmpty() && !format.includes(ExtraTerm.NESTED_IN.format())) {
+        if (!extras.isEmpty() && !format.supports(ExtraTerm.NESTED_IN.format())) {
             extras = extras.with(ExtraTerm.NESTED_IN, 0);
         }
         return lock.equals(request.lock()) && extras.equals(command.extras())
@@ -172,16 +175,16 @@ final class LockRequests {
             ClientConnection from, long callId, Command.Numbered command, Request.Acquire acquire) {
         boolean isOverHttp = HttpNumbers.isAcquire(acquire.number(), acquire.lock());
         if (isOverHttp) {
-            Optional<Response> repeated =
+            Optional<Response> retryResponse =
                     log.read(state -> uncollected.answerRetry(from, state, acquire, answers));
-            if (repeated.isPresent()) {
-                from.send(callId, repeated.get());
+            if (retryResponse.isPresent()) {
+                from.send(callId, retryResponse.get());
                 return;
             }
         }
         long arrivalNanos = clock.nanos();
-        // A request for another kind of lock cannot queue behind a cached mutex, so it counts as a
-        // try.
+        // A request for another kind of lock cannot queue behind a cached mutex, so it is treated
+        // as non-blocking.
         boolean isTry = !(acquire.queue() && acquire.lock().mode().equals(LockMode.MUTEX));
         offerClaim(
                 from,
@@ -196,53 +199,56 @@ final class LockRequests {
                 });
     }
 
-    /** Proposes a transaction, treating it as a try if it may acquire a lock. */
+    /** Proposes a transaction, treating it as a non-blocking acquire if it may acquire a lock. */
     private void transact(
-            ClientConnection from, long callId, Command.Numbered command, List<LockName> taken) {
+            ClientConnection from,
+            long callId,
+            Command.Numbered command,
+            List<LockName> keysToAcquire) {
         if (!areKeyLimitsSet) {
-            // Set on first use, so that a cluster that never serves a key keeps a short restore
-            // grace period.
-            int known = log.read(LockStateMachine::format);
-            log.offer(new Command.SetKeyLimits(keyLimits.inFormat(known)), verdict -> {});
+            // The key limits lengthen the restore grace period, so they are set on first use: a
+            // cluster that never serves a Redis key keeps the short period.
+            int currentFormat = log.read(LockStateMachine::format);
+            log.offer(new Command.SetKeyLimits(keyLimits.inFormat(currentFormat)), verdict -> {});
             from.send(callId, Answers.refused(ErrorCode.BUSY));
-        } else if (taken.isEmpty()) {
+        } else if (keysToAcquire.isEmpty()) {
             memory.offer(command, verdict -> answer(from, callId, command, verdict));
         } else {
-            offerClaim(from, callId, command, taken, outcome -> {});
+            offerClaim(from, callId, command, keysToAcquire, outcome -> {});
         }
     }
 
     /**
      * Offers a command that acquires locks, subject to the client's request quota.
      *
-     * @param tried the locks that the command does not queue for; if they are cached, it is
-     *     deferred while they are recalled
-     * @param applied called before the response is sent
+     * @param triedLocks the locks that the command does not queue for; if they are cached, the
+     *     command is deferred while they are recalled
+     * @param onApplied called before the response is sent
      */
     private void offerClaim(
             ClientConnection from,
             long callId,
             Command.Numbered command,
-            List<LockName> tried,
-            Consumer<Outcome> applied) {
+            List<LockName> triedLocks,
+            Consumer<Outcome> onApplied) {
         ClientQuotas.Client client = quotas.of(from);
-        String overQuota = quotas.beginRequest(client);
-        if (overQuota != null) {
-            from.send(callId, new Response.Refused(ErrorCode.BUSY, overQuota));
+        String quotaError = quotas.beginRequest(client);
+        if (quotaError != null) {
+            from.send(callId, new Response.Refused(ErrorCode.BUSY, quotaError));
             return;
         }
         Consumer<Verdict> answer =
                 verdict -> {
                     client.requestEnded();
                     if (verdict instanceof Verdict.Done done) {
-                        applied.accept(done.outcome());
+                        onApplied.accept(done.outcome());
                     }
                     answer(from, callId, command, verdict);
                 };
-        if (!isAnyCached || tried.isEmpty()) {
+        if (!isAnyCached || triedLocks.isEmpty()) {
             memory.offer(command, answer);
         } else if (!tries.submit(
-                from, command.request(), tried, () -> memory.offer(command, answer))) {
+                from, command.request(), triedLocks, () -> memory.offer(command, answer))) {
             answer.accept(new Verdict.Busy());
         }
     }
@@ -259,8 +265,8 @@ final class LockRequests {
         } else if (outcome instanceof Outcome.Refused refused
                 && refused.code() == ErrorCode.DENIED) {
             to.send(callId, permissions.denied(to.caller(), command));
-        } else if (outcome instanceof Outcome.Granted granted && wantsTokens(command)) {
-            SpareTokens spare =
+        } else if (outcome instanceof Outcome.Granted granted && needsSpareTokens(command)) {
+            SpareTokens spareTokens =
                     spareTokens(
                             state ->
                                     state.oldestHold(command.used().get(0))
@@ -273,7 +279,7 @@ final class LockRequests {
                             command.request().number(),
                             granted.token(),
                             granted.deadlineMillis(),
-                            spare));
+                            spareTokens));
         } else {
             answers.answer(to, callId, command.request().number(), verdict);
         }
@@ -285,7 +291,7 @@ final class LockRequests {
         uncollected.cancelled(cancel);
     }
 
-    private static boolean wantsTokens(Command command) {
+    private static boolean needsSpareTokens(Command command) {
         return command.request() instanceof Request.RenewTokens
                 || (command.request() instanceof Request.Acquire acquire
                         && acquire.lock().terms().isCached());
@@ -294,7 +300,7 @@ final class LockRequests {
     /** Returns the push that notifies a waiter of its grant. */
     Response granted(Notice.WaiterGranted granted) {
         times.waitEnded(granted.session(), granted.number(), true);
-        SpareTokens spare =
+        SpareTokens spareTokens =
                 spareTokens(
                         state ->
                                 state.cachedCount() > 0
@@ -303,7 +309,8 @@ final class LockRequests {
                                                         instanceof ClaimState.Holding holding
                                         ? Optional.of(state.spareTokensToPush(holding.hold()))
                                         : Optional.empty());
-        return answers.granted(granted.number(), granted.token(), granted.deadlineMillis(), spare);
+        return answers.granted(
+                granted.number(), granted.token(), granted.deadlineMillis(), spareTokens);
     }
 
     /** Returns the push that notifies a waiter of its refusal. */
@@ -317,14 +324,14 @@ final class LockRequests {
     }
 
     /**
-     * Reads the spare tokens from the state. Outcomes do not carry them, because they are assigned
-     * at the end of the entry.
+     * Reads a cached hold's {@link SpareTokens} from the state. Outcomes do not carry them, because
+     * they are assigned at the end of the entry.
      */
-    private SpareTokens spareTokens(Function<LockStateMachine, Optional<SpareTokens>> tokens) {
-        SpareTokens spare = log.read(tokens).orElse(SpareTokens.NONE);
-        if (!spare.isEmpty()) {
+    private SpareTokens spareTokens(Function<LockStateMachine, Optional<SpareTokens>> reader) {
+        SpareTokens spareTokens = log.read(reader).orElse(SpareTokens.NONE);
+        if (!spareTokens.isEmpty()) {
             isAnyCached = true;
         }
-        return spare;
+        return spareTokens;
     }
 }

@@ -20,7 +20,7 @@ public final class LockService implements LogListener {
     private final Executor tickThread;
     private final SessionTicker ticker;
     private final FrontEnd frontEnd;
-    private boolean leading;
+    private boolean isLeading;
     private long leadingTerm;
 
     /**
@@ -76,7 +76,7 @@ public final class LockService implements LogListener {
     @Override
     public void leaderStarted(long term, Snapshot state) {
         clock.cluster().start(term, state.clockMillis(), clock.nanos());
-        leading = true;
+        isLeading = true;
         leadingTerm = term;
         tickThread.execute(() -> ticker.lead(term, state.sessions(), clock.nanos()));
     }
@@ -94,8 +94,8 @@ public final class LockService implements LogListener {
 
     @Override
     public void leaderStopped() {
-        if (leading) {
-            leading = false;
+        if (isLeading) {
+            isLeading = false;
             clock.cluster().stop(clock.nanos());
             tickThread.execute(ticker::follow);
             frontEnd.leaderStopped();
@@ -105,7 +105,7 @@ public final class LockService implements LogListener {
     @Override
     public void applied(long index, Applied applied) {
         // Only the leader has connected sessions and tracks their TTLs.
-        if (leading) {
+        if (isLeading) {
             applied.notices().forEach(this::dispatch);
         }
     }

@@ -37,10 +37,10 @@ final class MemoryGuard {
     private final AtomicLong admittedBytes = new AtomicLong();
 
     /** The part of {@link #admittedBytes} whose commands have completed. */
-    private final LongAdder settledBytes = new LongAdder();
+    private final LongAdder completedBytes = new LongAdder();
 
     /**
-     * The last observed footprint, minus {@link #settledBytes} at that time. Adding {@link
+     * The last observed footprint, minus {@link #completedBytes} at that time. Adding {@link
      * #admittedBytes} gives an upper bound on the state plus the commands in flight, without
      * reading the state.
      */
@@ -57,23 +57,23 @@ final class MemoryGuard {
      * Records the state's footprint. Must be called inside a read of the state, after each change.
      */
     void observe(LockStateMachine state) {
-        baseBytes = state.footprintBytes() - settledBytes.sum();
+        baseBytes = state.footprintBytes() - completedBytes.sum();
     }
 
     /**
-     * Like {@link ReplicatedLog#offer}, but the verdict may come at once, on this thread. For a
-     * numbered command, see {@link Refusals}.
+     * Like {@link ReplicatedLog#offer}, but the verdict may come at once, on this thread. A command
+     * with a request number is refused through the log, as {@link Refusals} explains.
      */
-    void offer(Command command, Consumer<Verdict> verdict) {
+    void offer(Command command, Consumer<Verdict> callback) {
         long bytes = maxBytesAdded(command);
         if (bytes == 0) {
-            log.offer(command, verdict);
+            log.offer(command, callback);
             return;
         }
         switch (hasRoom() ? Decision.ADMIT : log.read(state -> decide(state, command))) {
-            case ADMIT -> admit(command, bytes, verdict);
-            case DELAY -> verdict.accept(new Verdict.Busy());
-            case REFUSE -> refuse(command, verdict);
+            case ADMIT -> admit(command, bytes, callback);
+            case DELAY -> callback.accept(new Verdict.Busy());
+            case REFUSE -> refuse(command, callback);
         }
     }
 
@@ -97,33 +97,34 @@ final class MemoryGuard {
         return state.footprintBytes() < limitBytes ? Decision.DELAY : Decision.REFUSE;
     }
 
-    private void admit(Command command, long bytes, Consumer<Verdict> verdict) {
+    private void admit(Command command, long bytes, Consumer<Verdict> callback) {
         admittedBytes.addAndGet(bytes);
         log.offer(
                 command,
-                settled -> {
-                    settledBytes.add(bytes);
-                    verdict.accept(settled);
+                verdict -> {
+                    completedBytes.add(bytes);
+                    callback.accept(verdict);
                 });
     }
 
-    private void refuse(Command command, Consumer<Verdict> verdict) {
+    private void refuse(Command command, Consumer<Verdict> callback) {
         warn();
         Request.Numbered request = command.request();
         if (request != null) {
-            log.offer(Refusals.inPlaceOf(request), verdict);
+            log.offer(Refusals.inPlaceOf(request), callback);
         } else {
-            // If another attempt does open the session, it holds no locks and will expire.
-            verdict.accept(
+            // If another attempt does open the session, that session expires without any locks.
+            callback.accept(
                     new Verdict.Done(
                             new Outcome.Refused(ErrorCode.LIMIT_REACHED, RefusalText.MEMORY_FULL)));
         }
     }
 
     private void warn() {
-        long now = System.nanoTime();
-        long due = nextWarningNanos.get();
-        if (now - due >= 0 && nextWarningNanos.compareAndSet(due, now + WARNING_INTERVAL_NANOS)) {
+        long nowNanos = System.nanoTime();
+        long dueNanos = nextWarningNanos.get();
+        if (nowNanos - dueNanos >= 0
+                && nextWarningNanos.compareAndSet(dueNanos, nowNanos + WARNING_INTERVAL_NANOS)) {
             LOG.warn(
                     "The state has reached its limit of {} MiB, so new sessions and locks are refused: see \"raft-lock locks\" and \"raft-lock stored\", or give the nodes more heap",
                     limitBytes >> 20);
@@ -150,11 +151,11 @@ final class MemoryGuard {
             return bytes;
         }
         if (command.request() instanceof Request.TakeUp takeUp) {
-            // Its hold takes the place of a reservation, but brings metadata of its own.
+            // The new hold replaces a detached one, so only its metadata adds to the state.
             return bytes(takeUp.lock().metadata());
         }
-        if (command.request() instanceof Request.CountDownWithLifetime down) {
-            return bytes(down.name());
+        if (command.request() instanceof Request.CountDownWithLifetime countDown) {
+            return bytes(countDown.name());
         }
         if (command.request() instanceof Request.ResizeWithLifetime resize) {
             return bytes(resize.name());

@@ -10,22 +10,24 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 
-/** Sends the member list to clients whose copy is out of date. */
+/** Builds the member list for clients whose copy is out of date. */
 final class NewMembers {
     private NewMembers() {}
 
     /**
      * Returns the members' addresses, or null if they are unknown, not requested, or unchanged.
      *
-     * @param known the membership version that the client has
+     * @param clientVersion the membership version that the client has
      */
-    static @Nullable ClientAddresses of(Membership now, long known) {
-        if (known == RequestFrame.NOT_ASKED || known == now.version() || !now.isKnown()) {
+    static @Nullable ClientAddresses of(Membership membership, long clientVersion) {
+        if (clientVersion == RequestFrame.NOT_ASKED
+                || clientVersion == membership.version()
+                || !membership.isKnown()) {
             return null;
         }
         return new ClientAddresses(
-                now.version(),
-                now.all().stream()
+                membership.version(),
+                membership.all().stream()
                         .map(MemberRecord::clientAddress)
                         .filter(NewMembers::fits)
                         .distinct()

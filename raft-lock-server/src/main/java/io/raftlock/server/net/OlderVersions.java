@@ -12,7 +12,7 @@ import io.raftlock.protocol.ResponseFrame;
  */
 final class OlderVersions {
     /** From this version on, new response kinds are sent only for new request kinds. */
-    private static final int FIRST_UNTRANSLATED = 3;
+    private static final int FIRST_UNTRANSLATED_VERSION = 3;
 
     private OlderVersions() {}
 
@@ -22,7 +22,7 @@ final class OlderVersions {
 
     /** Translates the frame for a client of the given protocol version. */
     static ResponseFrame adapt(int version, ResponseFrame frame) {
-        if (version >= FIRST_UNTRANSLATED) {
+        if (version >= FIRST_UNTRANSLATED_VERSION) {
             return frame;
         }
         Response version2 = toVersion2(frame.response());
@@ -32,10 +32,10 @@ final class OlderVersions {
 
     private static Response toVersion2(Response response) {
         if (response instanceof Response.WaitRefused refused) {
-            // These clients end a wait when they receive HoldEnded for it.
+            // Clients of versions 1 and 2 end a wait when they receive HoldEnded for it.
             return new Response.HoldEnded(refused.number(), 0, EndReason.FORCED);
         }
-        return recode(response, ErrorCode.TOO_MANY_PERMITS, ErrorCode.WRONG_KIND);
+        return replaceErrorCode(response, ErrorCode.TOO_MANY_PERMITS, ErrorCode.WRONG_KIND);
     }
 
     private static Response toVersion1(Response response) {
@@ -53,18 +53,19 @@ final class OlderVersions {
                     new Response.Grant(grant.number(), grant.token(), grant.deadlineMillis()),
                     granted.clockMillis());
         }
-        return recode(response, ErrorCode.LIMIT_REACHED, ErrorCode.QUEUE_FULL);
+        return replaceErrorCode(response, ErrorCode.LIMIT_REACHED, ErrorCode.QUEUE_FULL);
     }
 
-    private static Response recode(Response response, ErrorCode unknown, ErrorCode known) {
-        return response instanceof Response.Refused refused && refused.code() == unknown
-                ? new Response.Refused(known, refused.message())
+    private static Response replaceErrorCode(
+            Response response, ErrorCode newCode, ErrorCode fallbackCode) {
+        return response instanceof Response.Refused refused && refused.code() == newCode
+                ? new Response.Refused(fallbackCode, refused.message())
                 : response;
     }
 
     /** Returns the refusal for exceeding a session or connection limit. */
-    static Response sessionLimitRefusal(ClientConnection to, String why) {
+    static Response sessionLimitRefusal(ClientConnection to, String message) {
         return new Response.Refused(
-                isVersion1(to) ? ErrorCode.TOO_MANY_SESSIONS : ErrorCode.LIMIT_REACHED, why);
+                isVersion1(to) ? ErrorCode.TOO_MANY_SESSIONS : ErrorCode.LIMIT_REACHED, message);
     }
 }

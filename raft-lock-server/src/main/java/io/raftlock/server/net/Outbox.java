@@ -27,15 +27,15 @@ final class Outbox {
     static final int MAX_WAITING_FRAMES = 65_536;
 
     private static final int MAX_UNSENT_BYTES = 16 * 1024 * 1024;
-    private static final int BYTES_PER_FRAME = 64;
+    private static final int ESTIMATED_FRAME_BYTES = 64;
     private static final int MAX_FRAMES_PER_BUFFER = 1_024;
 
     private final Channel channel;
     private final SocketWriter writer;
     private final Runnable onResponseWritten;
     private final Queue<ResponseFrame> frames = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger waiting = new AtomicInteger();
-    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicInteger frameCount = new AtomicInteger();
+    private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
     private final AtomicBoolean hasOverflowed = new AtomicBoolean();
 
     /**
@@ -51,27 +51,27 @@ final class Outbox {
 
     /** Adds a frame for the next flush. */
     void add(ResponseFrame frame) {
-        if (waiting.incrementAndGet() <= MAX_WAITING_FRAMES) {
+        if (frameCount.incrementAndGet() <= MAX_WAITING_FRAMES) {
             frames.add(frame);
         } else {
-            overflow();
+            closeOnOverflow();
         }
     }
 
     /** Asks the event loop to write all frames added before this call. */
     void flush() {
-        if (scheduled.compareAndSet(false, true)) {
+        if (isFlushScheduled.compareAndSet(false, true)) {
             try {
                 channel.eventLoop().execute(this::writeScheduled);
             } catch (RejectedExecutionException stopped) {
                 // The node is shutting down and has closed all connections.
-                scheduled.set(false);
+                isFlushScheduled.set(false);
             }
         }
     }
 
     private void writeScheduled() {
-        scheduled.set(false);
+        isFlushScheduled.set(false);
         flushNow();
     }
 
@@ -79,29 +79,29 @@ final class Outbox {
     synchronized void flushNow() {
         ResponseFrame next = hasOverflowed.get() ? null : frames.poll();
         while (next != null) {
-            int count = Math.min(waiting.get(), MAX_FRAMES_PER_BUFFER);
-            ByteBuf buffer = channel.alloc().buffer(count * BYTES_PER_FRAME);
+            int count = Math.min(frameCount.get(), MAX_FRAMES_PER_BUFFER);
+            ByteBuf buffer = channel.alloc().buffer(count * ESTIMATED_FRAME_BYTES);
             while (next != null
-                    && buffer.readableBytes() < MAX_FRAMES_PER_BUFFER * BYTES_PER_FRAME) {
-                writeOne(next, buffer);
+                    && buffer.readableBytes() < MAX_FRAMES_PER_BUFFER * ESTIMATED_FRAME_BYTES) {
+                encodeFrame(next, buffer);
                 next = frames.poll();
             }
             writer.send(buffer, () -> {});
             if (writer.waitingBytes() > MAX_UNSENT_BYTES) {
-                overflow();
+                closeOnOverflow();
                 return;
             }
         }
     }
 
-    private void overflow() {
+    private void closeOnOverflow() {
         if (hasOverflowed.compareAndSet(false, true)) {
             ClientHandler.CLOSED.close(channel, "it reads its responses too slowly");
         }
     }
 
-    private void writeOne(ResponseFrame frame, ByteBuf buffer) {
-        waiting.decrementAndGet();
+    private void encodeFrame(ResponseFrame frame, ByteBuf buffer) {
+        frameCount.decrementAndGet();
         int start = buffer.writerIndex();
         try {
             FramePipeline.writeFrame(frame, buffer);

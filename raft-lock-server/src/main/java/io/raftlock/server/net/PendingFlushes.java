@@ -5,7 +5,10 @@ import java.util.Set;
 
 /** Connections with frames to flush. Owned by the apply thread. */
 final class PendingFlushes {
-    /** With more connections, waking their event loops is quicker than writing here. */
+    /**
+     * The most connections that the apply thread writes to itself. For more, waking their event
+     * loops is quicker.
+     */
     private static final int MAX_INLINE_FLUSHES = 8;
 
     private final Set<ClientConnection> connections = new LinkedHashSet<>();

@@ -64,8 +64,8 @@ final class Permissions {
         return denied(caller, RefusalText.mayNot(user, "acquire", command.used()));
     }
 
-    Response.Refused denied(Caller caller, String why) {
-        audit.denied(caller, why);
-        return new Response.Refused(ErrorCode.DENIED, why);
+    Response.Refused denied(Caller caller, String reason) {
+        audit.denied(caller, reason);
+        return new Response.Refused(ErrorCode.DENIED, reason);
     }
 }

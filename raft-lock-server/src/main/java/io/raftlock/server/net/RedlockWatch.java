@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 /**
  * Warns about Redlock clients that treat the nodes as independent servers. Such a client sends the
  * same key and value to each node, and never gets a majority. A host has one session per node, so
- * this shows up as the same try in two sessions of one host. For use by any thread.
+ * this shows up as the same acquire attempt in two sessions of one host. For use by any thread.
  */
 final class RedlockWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RedlockWatch.class);
@@ -25,14 +25,17 @@ final class RedlockWatch {
     private static final long MATCH_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Redlock's values are random and long. Shorter ones are often constants. */
+    /**
+     * The length of the shortest value that is tracked. Redlock's values are long and random,
+     * whereas short values are often constants.
+     */
     private static final int MIN_VALUE_BYTES = 16;
 
     private record Try(int hash, SessionId session, long atNanos) {}
 
     private final ReplicatedLog log;
-    private final AtomicReferenceArray<Try> recent = new AtomicReferenceArray<>(SLOTS);
-    private final AtomicReference<Try> reported = new AtomicReference<>();
+    private final AtomicReferenceArray<Try> recentTries = new AtomicReferenceArray<>(SLOTS);
+    private final AtomicReference<Try> lastReportedTry = new AtomicReference<>();
 
     RedlockWatch(ReplicatedLog log) {
         this.log = log;
@@ -45,24 +48,25 @@ final class RedlockWatch {
                     && change.value().length() >= MIN_VALUE_BYTES) {
                 LockName name = request.transaction().keys().get(change.key());
                 int hash = 31 * name.hashCode() + change.value().hashCode();
-                compare(name, new Try(hash, request.session(), nowNanos));
+                warnIfDuplicate(name, new Try(hash, request.session(), nowNanos));
                 return;
             }
         }
     }
 
-    private void compare(LockName name, Try next) {
-        Try earlier = recent.getAndSet(Math.floorMod(next.hash(), SLOTS), next);
-        Try last = reported.get();
+    private void warnIfDuplicate(LockName name, Try current) {
+        Try earlier = recentTries.getAndSet(Math.floorMod(current.hash(), SLOTS), current);
+        Try lastReported = lastReportedTry.get();
         if (earlier == null
-                || earlier.hash() != next.hash()
-                || earlier.session().equals(next.session())
-                || next.atNanos() - earlier.atNanos() > MATCH_WINDOW_NANOS
-                || (last != null && next.atNanos() - last.atNanos() < WARNING_INTERVAL_NANOS)) {
+                || earlier.hash() != current.hash()
+                || earlier.session().equals(current.session())
+                || current.atNanos() - earlier.atNanos() > MATCH_WINDOW_NANOS
+                || (lastReported != null
+                        && current.atNanos() - lastReported.atNanos() < WARNING_INTERVAL_NANOS)) {
             return;
         }
-        String host = hostOf(next);
-        if (host.equals(hostOf(earlier)) && reported.compareAndSet(last, next)) {
+        String host = hostOf(current);
+        if (host.equals(hostOf(earlier)) && lastReportedTry.compareAndSet(lastReported, current)) {
             LOG.warn(
                     "Redis port: {} sent the key \"{}\" with one value through several nodes. If that is Redlock, it will never get the lock, because the nodes are one store: give it a single client that uses the nodes as Sentinels (see docs/redis.md)",
                     OneLine.of(host),
@@ -70,11 +74,11 @@ final class RedlockWatch {
         }
     }
 
-    private String hostOf(Try sent) {
+    private String hostOf(Try attempt) {
         return log.read(
                 state ->
-                        state.lastCommand(sent.session()).isPresent()
-                                ? state.client(sent.session()).host()
+                        state.lastCommand(attempt.session()).isPresent()
+                                ? state.client(attempt.session()).host()
                                 : "");
     }
 }

@@ -25,9 +25,9 @@ final class RefusalText {
     private RefusalText() {}
 
     /** Explains that no session can be opened during the rest of the restore grace period. */
-    static String inGracePeriod(long leftMillis) {
+    static String inRestoreGracePeriod(long remainingMillis) {
         return "the cluster was restored and grants no locks for another %d s, because earlier leases may not have expired yet"
-                .formatted((leftMillis + 999) / 1000);
+                .formatted((remainingMillis + 999) / 1000);
     }
 
     /** Describes a denied action, truncated to fit in a response. */

@@ -18,6 +18,7 @@ final class Refusals {
 
     private Refusals() {}
 
+    /** Returns the no-op cancel to propose in place of the refused request. */
     static Command inPlaceOf(Request.Numbered request) {
         return Command.of(
                 new Request.CancelAcquire(

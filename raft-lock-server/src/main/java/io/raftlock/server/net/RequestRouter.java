@@ -30,7 +30,7 @@ public final class RequestRouter {
     private final CommonFormat format;
     private final Permissions permissions;
     private final SessionCalls calls;
-    private final AdministrativeRequests operators;
+    private final AdministrativeRequests adminRequests;
     private final ClientQuotas quotas = new ClientQuotas();
     private final LockRequests locks;
     private final KeyRequests keys;
@@ -66,7 +66,7 @@ public final class RequestRouter {
                         permissions,
                         quotas,
                         memory);
-        operators =
+        adminRequests =
                 new AdministrativeRequests(
                         administration, permissions, log, format, quotas, answers);
         locks =
@@ -118,7 +118,7 @@ public final class RequestRouter {
     /**
      * Returns whether the caller is authenticated, which is always true in a cluster without users.
      */
-    boolean isUser(Caller caller) {
+    boolean isAuthenticated(Caller caller) {
         return permissions.user(caller) != null;
     }
 
@@ -201,13 +201,14 @@ public final class RequestRouter {
             case FIRST_ATTEMPT -> {
                 Request.Transact transact = ((Request.FirstAttempt) request).request();
                 if (checkLeader(from, callId)
-                        && calls.isAllowed(from, callId, transact.session())) {
+                        && calls.checkAttached(from, callId, transact.session())) {
                     keys.firstAttempt(from, callId, transact);
                 }
             }
             case READ_VERSIONS -> {
                 Request.ReadVersions read = (Request.ReadVersions) request;
-                if (checkLeader(from, callId) && calls.isAllowed(from, callId, read.session())) {
+                if (checkLeader(from, callId)
+                        && calls.checkAttached(from, callId, read.session())) {
                     keys.readVersions(from, callId, read);
                 }
             }
@@ -227,7 +228,7 @@ public final class RequestRouter {
                     DELETE,
                     TRANSACT,
                     RENEW_TOKENS ->
-                    numbered(from, callId, (Request.Numbered) request);
+                    routeNumbered(from, callId, (Request.Numbered) request);
 
             // The leader shows what the caller may inspect.
             case DESCRIBE ->
@@ -243,84 +244,87 @@ public final class RequestRouter {
                             frame,
                             view -> view.details(((Request.InspectLock) request).name()));
             case DESCRIBE_CALLER -> inspect(from, frame, Inspections.View::user);
-            case LIST_LOCKS -> list(from, frame, all -> all.locks((Request.ListLocks) request));
-            case LIST_STORED -> list(from, frame, all -> all.stored((Request.ListStored) request));
+            case LIST_LOCKS ->
+                    list(from, frame, listing -> listing.locks((Request.ListLocks) request));
+            case LIST_STORED ->
+                    list(from, frame, listing -> listing.stored((Request.ListStored) request));
             case DESCRIBE_WAITS ->
-                    list(from, frame, all -> all.waits((Request.DescribeWaits) request));
+                    list(from, frame, listing -> listing.waits((Request.DescribeWaits) request));
             case LIST_SESSIONS ->
                     list(
                             from,
                             frame,
-                            all ->
-                                    all.sessions(
+                            listing ->
+                                    listing.sessions(
                                             (Request.ListSessions) request,
                                             sessions::silentMillis));
             case LIST_LOCKS_OF_SESSION ->
                     list(
                             from,
                             frame,
-                            all ->
-                                    all.locksOfSession(
+                            listing ->
+                                    listing.locksOfSession(
                                             ((Request.ListLocksOfSession) request).session()));
             case READ_HISTORY, LIST_BUSIEST -> inspections.history(from, frame);
 
             // For administrators.
             case CHANGE_USER -> {
                 UserChange change = ((Request.ChangeUser) request).change();
-                operators.administer(from, frame, call -> call.changeUser(change));
+                adminRequests.administer(from, frame, call -> call.changeUser(change));
             }
             case SET_QUOTA -> {
                 Quota quota = ((Request.SetQuota) request).quota();
-                operators.administer(
+                adminRequests.administer(
                         from,
                         frame,
                         call -> call.propose(new Command.SetQuota(quota), AuditText.of(quota)));
             }
             case FINALIZE_UPGRADE ->
-                    operators.administer(
+                    adminRequests.administer(
                             from, frame, call -> call.finalizeUpgrade(facts.newestFormat()));
             case LIST_USERS ->
-                    operators.administer(
+                    adminRequests.administer(
                             from, frame, call -> call.listUsers((Request.ListUsers) request));
             case LIST_QUOTAS ->
-                    operators.administer(
+                    adminRequests.administer(
                             from, frame, call -> call.listQuotas((Request.ListQuotas) request));
             case END_SESSION ->
-                    operators.administer(
+                    adminRequests.administer(
                             from, frame, call -> call.endSession((Request.EndSession) request));
             case CHANGE_MEMBERSHIP, READ_BACKUP, TRANSFER_LEADERSHIP ->
-                    operators.administer(from, frame, call -> call.delegate(request));
+                    adminRequests.administer(from, frame, call -> call.delegate(request));
 
             // These need only the right to force the release of the named locks.
             case FORCE_RELEASE ->
-                    operators.forceRelease(
+                    adminRequests.forceRelease(
                             from,
                             frame,
                             (Request.ForceRelease) request,
                             AdministrativeRequests.ANY_SESSION);
             case FORCE_RELEASE_OF_SESSION -> {
                 Request.ForceReleaseOfSession force = (Request.ForceReleaseOfSession) request;
-                operators.forceRelease(from, frame, force.release(), force.session());
+                adminRequests.forceRelease(from, frame, force.release(), force.session());
             }
-            case FORCE_DELETE -> operators.forceDelete(from, frame, (Request.ForceDelete) request);
+            case FORCE_DELETE ->
+                    adminRequests.forceDelete(from, frame, (Request.ForceDelete) request);
         }
     }
 
-    private void numbered(ClientConnection from, long callId, Request.Numbered request) {
-        if (checkLeader(from, callId) && calls.isAllowed(from, callId, request.session())) {
+    private void routeNumbered(ClientConnection from, long callId, Request.Numbered request) {
+        if (checkLeader(from, callId) && calls.checkAttached(from, callId, request.session())) {
             locks.handle(from, callId, request);
         }
     }
 
     private void inUse(ClientConnection from, long callId, Request.InUse request) {
-        if (checkLeader(from, callId) && calls.isAllowed(from, callId, request.session())) {
+        if (checkLeader(from, callId) && calls.checkAttached(from, callId, request.session())) {
             locks.inUse(request);
             from.send(callId, new Response.Done());
         }
     }
 
     private void callerLeft(ClientConnection from, long callId, Request.CallerLeft request) {
-        if (checkLeader(from, callId) && calls.isAllowed(from, callId, request.session())) {
+        if (checkLeader(from, callId) && calls.checkAttached(from, callId, request.session())) {
             answers.uncollected().callerLeft(from, request);
             from.send(callId, new Response.Done());
         }

@@ -59,13 +59,15 @@ final class SessionCalls {
             from.send(callId, new Response.Refused(ErrorCode.INVALID_TTL, objection.get()));
             return;
         }
-        long graceMillis = log.read(LockStateMachine::graceEndMillis) - clock.clusterMillis();
-        if (graceMillis > 0) {
-            // The state machine would also refuse, but every client keeps retrying, so spare the
-            // log.
+        long restoreGraceMillis =
+                log.read(LockStateMachine::graceEndMillis) - clock.clusterMillis();
+        if (restoreGraceMillis > 0) {
+            // The state machine would also refuse, but refusing here keeps the clients' constant
+            // retries out of the log.
             from.send(
                     callId,
-                    new Response.Refused(ErrorCode.BUSY, RefusalText.inGracePeriod(graceMillis)));
+                    new Response.Refused(
+                            ErrorCode.BUSY, RefusalText.inRestoreGracePeriod(restoreGraceMillis)));
             return;
         }
         User user = permissions.user(from.caller());
@@ -74,15 +76,15 @@ final class SessionCalls {
             return;
         }
         String client = log.read(state -> state.access().clientName(user.id(), request.metadata()));
-        String overQuota = quotas.admit(from, client);
-        if (overQuota != null) {
-            from.send(callId, OlderVersions.sessionLimitRefusal(from, overQuota));
+        String quotaError = quotas.admit(from, client);
+        if (quotaError != null) {
+            from.send(callId, OlderVersions.sessionLimitRefusal(from, quotaError));
             return;
         }
-        Command open =
+        Command command =
                 new Command.OpenSession(
                         request.secret(), request.ttlMillis(), request.metadata(), user.id());
-        memory.offer(open, verdict -> answerOpened(from, callId, verdict));
+        memory.offer(command, verdict -> answerOpened(from, callId, verdict));
         log.appendOffered();
     }
 
@@ -150,11 +152,17 @@ final class SessionCalls {
                 verdict -> answers.answer(from, callId, 0, verdict));
     }
 
+    /**
+     * Closes a session whose client has reported its locks as lost. The history records the loss if
+     * the log format supports that.
+     */
     void giveUpSession(ClientConnection from, long callId, Request.CloseSession request) {
         Command.CloseSession close = new Command.CloseSession(request.session(), request.secret());
-        Command givenUp = Command.Attributed.givenUp(close);
+        Command attributedClose = Command.Attributed.givenUp(close);
         log.propose(
-                log.read(LockStateMachine::format) >= givenUp.requiredFormat() ? givenUp : close,
+                log.read(LockStateMachine::format) >= attributedClose.requiredFormat()
+                        ? attributedClose
+                        : close,
                 verdict -> answers.answer(from, callId, 0, verdict));
     }
 
@@ -168,7 +176,7 @@ final class SessionCalls {
                             ErrorCode.MALFORMED,
                             "a keep-alive can ask about at most %d requests"
                                     .formatted(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE)));
-        } else if (isAllowed(from, callId, request.session())) {
+        } else if (checkAttached(from, callId, request.session())) {
             keepAlives.ask(
                     request.session(),
                     reply(
@@ -180,11 +188,11 @@ final class SessionCalls {
     }
 
     private KeepAliveReply reply(
-            ClientConnection from, long callId, SessionId session, Runnable alive) {
+            ClientConnection from, long callId, SessionId session, Runnable onAlive) {
         return new KeepAliveReply() {
             @Override
             public void alive() {
-                alive.run();
+                onAlive.run();
             }
 
             @Override
@@ -200,7 +208,7 @@ final class SessionCalls {
     }
 
     /** Returns whether the connection is attached to the session, and sends a refusal if not. */
-    boolean isAllowed(ClientConnection from, long callId, SessionId session) {
+    boolean checkAttached(ClientConnection from, long callId, SessionId session) {
         if (from.isAttachedTo(session)) {
             return true;
         }

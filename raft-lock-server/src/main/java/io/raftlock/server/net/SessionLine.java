@@ -3,24 +3,25 @@ package io.raftlock.server.net;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session's current connection, and the leader time of its last message. For use by any thread.
+ * A session's current connection, and the {@linkplain io.raftlock.server.session.LeaderTime leader
+ * time} of the session's last message. For use by any thread.
  */
 final class SessionLine {
     private volatile @Nullable ClientConnection connection;
-    private volatile long heardNanos;
+    private volatile long lastHeardNanos;
 
-    SessionLine(ClientConnection connection, long heardNanos) {
+    SessionLine(ClientConnection connection, long lastHeardNanos) {
         this.connection = connection;
-        this.heardNanos = heardNanos;
+        this.lastHeardNanos = lastHeardNanos;
     }
 
     @Nullable ClientConnection connection() {
         return connection;
     }
 
-    synchronized void connect(ClientConnection to, long leaderNanos) {
-        connection = to;
-        heardNanos = leaderNanos;
+    synchronized void connect(ClientConnection newConnection, long leaderNanos) {
+        connection = newConnection;
+        lastHeardNanos = leaderNanos;
     }
 
     synchronized void disconnect(ClientConnection from) {
@@ -31,23 +32,23 @@ final class SessionLine {
 
     /**
      * Records a message from the session. Called on the event loop of a connection that is, or just
-     * was, attached to it. If the session has no connection, it adopts this one: a delayed attach
-     * may have replaced this connection with one that was closing.
+     * was, attached to the session. A session without a connection adopts {@code from}, because a
+     * delayed attach may have replaced {@code from} with a connection that was closing.
      */
-    void heard(ClientConnection from, long leaderNanos) {
-        heardNanos = leaderNanos;
+    void messageReceived(ClientConnection from, long leaderNanos) {
+        lastHeardNanos = leaderNanos;
         if (connection == null) {
-            takeOver(from);
+            connectIfDisconnected(from);
         }
     }
 
-    private synchronized void takeOver(ClientConnection from) {
+    private synchronized void connectIfDisconnected(ClientConnection from) {
         if (connection == null) {
             connection = from;
         }
     }
 
-    long heardNanos() {
-        return heardNanos;
+    long lastHeardNanos() {
+        return lastHeardNanos;
     }
 }

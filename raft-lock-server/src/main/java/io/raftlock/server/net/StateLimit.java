@@ -12,7 +12,7 @@ public final class StateLimit {
     /**
      * Returns the limit of a node that has the heap to itself. While a snapshot is written or
      * loaded, the heap holds up to two copies of the state; the rest is for connections, the log
-     * and the collector.
+     * and the garbage collector.
      */
     public static long ofOwnHeap() {
         return percentOf(Runtime.getRuntime().maxMemory(), 40);

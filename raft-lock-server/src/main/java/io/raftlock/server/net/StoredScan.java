@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Fills one page of latches, resized semaphores and reservations. They are sorted by name, so it
- * visits only the prefixes that the user may inspect, and its cursor reveals no other name.
+ * Fills one page of latches, resized semaphores and reservations. They are sorted by name, so the
+ * scan visits only the prefixes that the user may inspect, and its cursor reveals no other name.
  */
 final class StoredScan {
     private final Page<StoredSummary> page;
     private final List<StoredSummary> entries = new ArrayList<>();
-    private String range = "";
-    private boolean isPastRange;
+    private String currentPrefix = "";
+    private boolean isPastPrefix;
     private boolean isFull;
 
     StoredScan(int maxItems) {
@@ -33,12 +33,12 @@ final class StoredScan {
      */
     String run(
             User user, String prefix, String cursor, Function<String, Optional<String>> readAfter) {
-        for (String each : ranges(user, prefix)) {
-            range = each;
-            isPastRange = false;
-            String start = before(each);
+        for (String candidate : visiblePrefixes(user, prefix)) {
+            currentPrefix = candidate;
+            isPastPrefix = false;
+            String start = before(candidate);
             Optional<String> next = Optional.of(cursor.compareTo(start) > 0 ? cursor : start);
-            while (next.isPresent() && !isPastRange && !isFull) {
+            while (next.isPresent() && !isPastPrefix && !isFull) {
                 next = readAfter.apply(next.get());
             }
         }
@@ -49,12 +49,15 @@ final class StoredScan {
         return entries;
     }
 
-    /** Adds the entry if it is in range and fits. Returns whether the scan should continue. */
+    /**
+     * Adds the entry if it has the current prefix and fits on the page. Returns whether the scan
+     * should continue.
+     */
     boolean offer(StoredEntry entry) {
         String name = entry.name().value();
-        if (!name.startsWith(range)) {
-            isPastRange = name.compareTo(range) > 0;
-            return !isPastRange;
+        if (!name.startsWith(currentPrefix)) {
+            isPastPrefix = name.compareTo(currentPrefix) > 0;
+            return !isPastPrefix;
         }
         StoredSummary summary = summary(entry);
         // The cursor is a name, so the entries of one name have to be on one page.
@@ -70,19 +73,19 @@ final class StoredScan {
      * Returns the sorted, non-overlapping prefixes that the user may inspect under the given
      * prefix.
      */
-    private static List<String> ranges(User user, String prefix) {
+    private static List<String> visiblePrefixes(User user, String prefix) {
         if (user.may(Right.Action.INSPECT, prefix)) {
             return List.of(prefix);
         }
-        List<String> ranges = new ArrayList<>();
-        for (String each : user.rights().stream().map(Right::prefix).sorted().toList()) {
-            if (each.startsWith(prefix)
-                    && user.may(Right.Action.INSPECT, each)
-                    && ranges.stream().noneMatch(each::startsWith)) {
-                ranges.add(each);
+        List<String> prefixes = new ArrayList<>();
+        for (String candidate : user.rights().stream().map(Right::prefix).sorted().toList()) {
+            if (candidate.startsWith(prefix)
+                    && user.may(Right.Action.INSPECT, candidate)
+                    && prefixes.stream().noneMatch(candidate::startsWith)) {
+                prefixes.add(candidate);
             }
         }
-        return ranges;
+        return prefixes;
     }
 
     /** Returns a string that sorts just before all names with the prefix. */

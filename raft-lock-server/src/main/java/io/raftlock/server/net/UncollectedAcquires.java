@@ -34,27 +34,31 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks HTTP acquires that are still waiting, or whose grant no caller has collected. The leader
- * cancels those that no gateway polls within the reconnect grace period. For use by any thread.
- * This object's monitor may be taken inside a read of the state, but is never held when starting
- * one.
+ * Tracks HTTP acquires that are still waiting, or whose grant is uncollected. A grant is
+ * <i>collected</i> when a gateway records in the log that it is passing the grant to a caller. The
+ * leader cancels an acquire that no gateway polls within the {@linkplain #GRACE_NANOS reconnect
+ * grace period}.
+ *
+ * <p>For use by any thread. This object's monitor may be taken inside a read of the state, but is
+ * never held when starting a read.
  *
  * <p>A collected grant must never be cancelled. Collecting and cancelling both use the acquire's
  * {@linkplain HttpNumbers#spare spare number}, so the log decides the race regardless of timing. If
- * the session has advanced so far that it no longer remembers this number, the leader decides
- * alone: it cancels only an acquire that it saw waiting and never reported as granted, hides the
- * grant from then on, and proposes only in its own term.
+ * the session has since made so many requests that the state no longer remembers the spare number,
+ * the leader decides alone: it cancels only an acquire that it saw waiting and never reported as
+ * granted, hides the grant from then on, and proposes only in its own term.
  *
- * <p>When a grant lapses uncollected, the session's other acquires of that lock lose their
+ * <p>When an uncollected grant is cancelled, the session's other acquires of that lock lose their
  * reconnect grace period. Otherwise a caller that keeps disconnecting and sending new acquires
  * would block the lock forever.
  */
 final class UncollectedAcquires {
+    /** The reconnect grace period: how long an acquire is kept without being polled. */
     static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * Longer after a failover, because callers and gateways may still be waiting for the old
-     * leader.
+     * The reconnect grace period after a failover. It is longer because callers and gateways may
+     * still be waiting for the old leader.
      */
     static final long FAILOVER_GRACE_NANOS = 2 * GRACE_NANOS;
 
@@ -64,7 +68,7 @@ final class UncollectedAcquires {
     private final LeaderLog log;
     private final LongSupplier leaderNanos;
 
-    private final AcquireWatches watched = new AcquireWatches();
+    private final AcquireWatches watches = new AcquireWatches();
 
     private volatile long term = NOT_LEADING;
 
@@ -81,7 +85,7 @@ final class UncollectedAcquires {
     private synchronized int takeOver(long term, LockStateMachine state) {
         if (term != this.term) {
             // A cancel of an earlier term has been applied by now, or never will be.
-            watched.removeIf(any -> true);
+            watches.removeIf(any -> true);
         }
         this.term = term;
         for (Claim claim : state.requests().claimsFrom(HttpNumbers.LOWEST)) {
@@ -90,14 +94,14 @@ final class UncollectedAcquires {
                 watch(state, key, FAILOVER_GRACE_NANOS);
             }
         }
-        return watched.size();
+        return watches.size();
     }
 
     synchronized void follow() {
         term = NOT_LEADING;
         // Keep hidden grants hidden: a keep-alive may still be answered, and the next leader may
         // commit their cancels.
-        watched.removeIf(watch -> watch.visibility != Visibility.HIDDEN);
+        watches.removeIf(watch -> watch.visibility != Visibility.HIDDEN);
     }
 
     /** Called when an HTTP acquire has been applied. */
@@ -114,19 +118,19 @@ final class UncollectedAcquires {
         if (isWatched) {
             Watch watch = watch(state, key, GRACE_NANOS);
             watch.callerWaitsAt(from);
-            watch.hasGrace = true;
+            watch.hasReconnectGrace = true;
         }
         return isWatched;
     }
 
     /**
-     * Called when a cancel has been applied. If it used an acquire's spare number, that acquire is
-     * settled.
+     * Called when a cancel has been applied. If it used an acquire's spare number, that acquire has
+     * been either collected or cancelled, and is no longer tracked.
      */
     void cancelled(Request.CancelAcquire cancel) {
         if (cancel.number() > HttpNumbers.LOWEST) {
             synchronized (this) {
-                watched.remove(new AcquireId(cancel.session(), cancel.number() - 1));
+                watches.remove(new AcquireId(cancel.session(), cancel.number() - 1));
             }
         }
     }
@@ -145,7 +149,7 @@ final class UncollectedAcquires {
             Answers answers) {
         AcquireId key = new AcquireId(acquire.session(), acquire.number());
         Claim claim = state.requests().claim(key.session(), key.number()).orElse(null);
-        if (claim == null || (isForgotten(state, key) && watched.find(key) == null)) {
+        if (claim == null || (isForgotten(state, key) && watches.find(key) == null)) {
             return Optional.empty();
         }
         if (claim.lock().mode().permits() != acquire.lock().mode().permits()) {
@@ -180,7 +184,7 @@ final class UncollectedAcquires {
     }
 
     private synchronized ClaimState polled(ClientConnection from, AcquireId key, ClaimState claim) {
-        Watch watch = watched.find(key);
+        Watch watch = watches.find(key);
         if (watch == null || claim instanceof ClaimState.Gone) {
             return claim;
         }
@@ -191,21 +195,21 @@ final class UncollectedAcquires {
             watch.visibility = Visibility.MAYBE_REPORTED;
         }
         watch.callerWaitsAt(from);
-        renew(watch, GRACE_NANOS);
+        resetDeadline(watch, GRACE_NANOS);
         return claim;
     }
 
-    synchronized void callerLeft(ClientConnection from, Request.CallerLeft left) {
-        Watch watch = watched.find(new AcquireId(left.session(), left.acquireNumber()));
+    synchronized void callerLeft(ClientConnection from, Request.CallerLeft request) {
+        Watch watch = watches.find(new AcquireId(request.session(), request.acquireNumber()));
         if (watch != null) {
             watch.callerLeft(from);
-            endIfAbandoned(watch);
+            makeDueIfAbandoned(watch);
         }
     }
 
-    private void endIfAbandoned(Watch watch) {
-        if (!watch.hasGrace && watch.gateways().isEmpty()) {
-            renew(watch, 0);
+    private void makeDueIfAbandoned(Watch watch) {
+        if (!watch.hasReconnectGrace && watch.gateways().isEmpty()) {
+            resetDeadline(watch, 0);
         }
     }
 
@@ -215,7 +219,7 @@ final class UncollectedAcquires {
             return List.of();
         }
         synchronized (this) {
-            Watch watch = watched.find(new AcquireId(session, number));
+            Watch watch = watches.find(new AcquireId(session, number));
             return watch == null ? List.of() : watch.gateways();
         }
     }
@@ -224,12 +228,12 @@ final class UncollectedAcquires {
      * Cancels the acquires whose deadline has passed. An acquire that survives its cancel becomes
      * due again.
      *
-     * @param applied called on the apply thread for each cancel that was applied
+     * @param onCancelled called on the apply thread for each cancel that was applied
      */
-    void expire(Consumer<Request.CancelAcquire> applied) {
+    void expire(Consumer<Request.CancelAcquire> onCancelled) {
         long proposingTerm = term;
         if (proposingTerm != NOT_LEADING && firstDue() != null) {
-            log.read(this::cancels)
+            log.read(this::dueCancels)
                     .forEach(
                             cancel ->
                                     log.propose(
@@ -239,14 +243,14 @@ final class UncollectedAcquires {
                                                 if (verdict instanceof Verdict.Done done
                                                         && done.outcome()
                                                                 instanceof Outcome.Cancelled) {
-                                                    applied.accept(cancel);
+                                                    onCancelled.accept(cancel);
                                                 }
                                             }));
         }
     }
 
     private synchronized @Nullable Watch firstDue() {
-        return watched.firstDue(leaderNanos.getAsLong());
+        return watches.firstDue(leaderNanos.getAsLong());
     }
 
     /** Returns whether {@link #expire} has more work that is already due. */
@@ -254,9 +258,9 @@ final class UncollectedAcquires {
         return term != NOT_LEADING && firstDue() != null;
     }
 
-    private synchronized List<Request.CancelAcquire> cancels(LockStateMachine state) {
+    private synchronized List<Request.CancelAcquire> dueCancels(LockStateMachine state) {
         List<Request.CancelAcquire> cancels = new ArrayList<>();
-        Map<SessionId, Set<LockName>> blocked = new TreeMap<>();
+        Map<SessionId, Set<LockName>> blockedLocks = new TreeMap<>();
         for (int checks = 0; checks < MAX_CHECKS_PER_TURN; checks++) {
             Watch watch = firstDue();
             if (watch == null) {
@@ -264,31 +268,33 @@ final class UncollectedAcquires {
             }
             Request.CancelAcquire cancel = cancelOf(state, watch);
             if (cancel == null) {
-                watched.remove(watch.key);
+                watches.remove(watch.key);
                 continue;
             }
-            renew(watch, GRACE_NANOS);
+            resetDeadline(watch, GRACE_NANOS);
             cancels.add(cancel);
-            if (watch.hasGrace
+            if (watch.hasReconnectGrace
                     && state.claimState(cancel.session(), cancel.acquireNumber())
-                            instanceof ClaimState.Holding lapsed) {
-                blocked.computeIfAbsent(cancel.session(), any -> new HashSet<>())
-                        .add(lapsed.hold().claim().name());
+                            instanceof ClaimState.Holding holding) {
+                blockedLocks
+                        .computeIfAbsent(cancel.session(), any -> new HashSet<>())
+                        .add(holding.hold().claim().name());
             }
-            watch.hasGrace = false;
+            watch.hasReconnectGrace = false;
         }
-        blocked.forEach((session, names) -> endGrace(state.requests(), session, names));
+        blockedLocks.forEach((session, names) -> endGrace(state.requests(), session, names));
         return cancels;
     }
 
+    /** Ends the reconnect grace period of the session's acquires of the named locks. */
     private void endGrace(SessionRequests requests, SessionId session, Set<LockName> names) {
-        for (Watch watch : watched.of(session)) {
-            if (watch.hasGrace
+        for (Watch watch : watches.of(session)) {
+            if (watch.hasReconnectGrace
                     && requests.claim(session, watch.key.number())
                             .filter(claim -> names.contains(claim.name()))
                             .isPresent()) {
-                watch.hasGrace = false;
-                endIfAbandoned(watch);
+                watch.hasReconnectGrace = false;
+                makeDueIfAbandoned(watch);
             }
         }
     }
@@ -303,9 +309,9 @@ final class UncollectedAcquires {
         if (requests.claim(key.session(), key.number()).isEmpty()) {
             return null;
         }
-        long spare = HttpNumbers.spare(key.number());
-        if (requests.isUnused(key.session(), spare)) {
-            return new Request.CancelAcquire(key.session(), spare, 0, key.number());
+        long spareNumber = HttpNumbers.spare(key.number());
+        if (requests.isUnused(key.session(), spareNumber)) {
+            return new Request.CancelAcquire(key.session(), spareNumber, 0, key.number());
         }
         if (isForgotten(state, key) && watch.visibility != Visibility.MAYBE_REPORTED) {
             watch.visibility = Visibility.HIDDEN;
@@ -329,20 +335,23 @@ final class UncollectedAcquires {
                                 .isUnused(key.session(), HttpNumbers.spare(key.number())));
     }
 
+    /** Returns whether the state no longer remembers the response to the acquire. */
     private static boolean isForgotten(LockStateMachine state, AcquireId key) {
         return key.number() <= state.requests().answeredUpTo(key.session());
     }
 
     private Watch watch(LockStateMachine state, AcquireId key, long graceNanos) {
-        boolean waits = state.claimState(key.session(), key.number()) instanceof ClaimState.Waiting;
-        Watch watch = watched.add(key, waits ? Visibility.UNREPORTED : Visibility.MAYBE_REPORTED);
+        boolean isWaiting =
+                state.claimState(key.session(), key.number()) instanceof ClaimState.Waiting;
+        Watch watch =
+                watches.add(key, isWaiting ? Visibility.UNREPORTED : Visibility.MAYBE_REPORTED);
         if (watch.visibility != Visibility.HIDDEN) {
-            renew(watch, graceNanos);
+            resetDeadline(watch, graceNanos);
         }
         return watch;
     }
 
-    private void renew(Watch watch, long graceNanos) {
-        watched.setDeadline(watch, leaderNanos.getAsLong() + graceNanos);
+    private void resetDeadline(Watch watch, long graceNanos) {
+        watches.setDeadline(watch, leaderNanos.getAsLong() + graceNanos);
     }
 }
