@@ -3,17 +3,21 @@ package io.raftlock.server.session;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The clock for hold time limits and TTL checkpoints. It advances from the last timestamp in the
- * log with the leader's monotonic clock, so it never goes backwards, never runs faster than real
- * time, and stops while there is no leader. Written by the apply thread, read by any thread.
+ * The clock for hold time limits and {@linkplain TtlCheckpoints TTL checkpoints}. It advances from
+ * the last timestamp in the log with the leader's monotonic clock, so it never goes backwards,
+ * never runs faster than real time, and stops while there is no leader. Written by the apply
+ * thread, read by any thread.
  */
 public final class ClusterClock {
     private record Base(long millis, long atNanos, boolean running) {}
 
-    /** A single object, so that readers never see a partial update. */
+    /**
+     * The reading from which the clock advances. It is a single object, so that readers never see a
+     * partial update.
+     */
     private volatile Base base = new Base(0, 0, false);
 
-    /** Accessed only by the thread that sets the clock. */
+    /** The term of the last {@link #start}. Accessed only by the thread that sets the clock. */
     private long lastTerm;
 
     /**
@@ -34,9 +38,9 @@ public final class ClusterClock {
 
     /** Returns the cluster clock in milliseconds. */
     public long millis(long nowNanos) {
-        Base from = base;
-        return from.running
-                ? from.millis + TimeUnit.NANOSECONDS.toMillis(nowNanos - from.atNanos)
-                : from.millis;
+        Base current = base;
+        return current.running
+                ? current.millis + TimeUnit.NANOSECONDS.toMillis(nowNanos - current.atNanos)
+                : current.millis;
     }
 }

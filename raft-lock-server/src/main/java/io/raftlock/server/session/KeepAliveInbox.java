@@ -19,7 +19,7 @@ final class KeepAliveInbox {
 
     record KeepAlive(SessionId session, KeepAliveReply reply) {}
 
-    private final BlockingQueue<KeepAlive> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
+    private final BlockingQueue<KeepAlive> queue = new LinkedBlockingQueue<>(MAX_WAITING);
     private final AtomicBoolean needsWakeUp = new AtomicBoolean(true);
     private final Executor tickThread;
 
@@ -31,27 +31,27 @@ final class KeepAliveInbox {
      * Adds a keep-alive, or reports it as unconfirmed if the queue is full. For use by any thread.
      */
     void add(SessionId session, KeepAliveReply reply) {
-        if (!waiting.offer(new KeepAlive(session, reply))) {
+        if (!queue.offer(new KeepAlive(session, reply))) {
             reply.unconfirmed();
         } else if (needsWakeUp.compareAndSet(true, false)) {
-            // Each posted task is followed by a turn of the ticker.
+            // An empty task is enough: the tick thread calls SessionTicker.turn after its tasks.
             tickThread.execute(() -> {});
         }
     }
 
     /** Returns whether any keep-alive is waiting. If not, the next one wakes the tick thread. */
     boolean hasWaiting() {
-        if (waiting.isEmpty()) {
+        if (queue.isEmpty()) {
             needsWakeUp.set(true);
             // Check again: a keep-alive added before the flag was set did not trigger a wake-up.
-            return !waiting.isEmpty();
+            return !queue.isEmpty();
         }
         return true;
     }
 
     List<KeepAlive> takeAll() {
-        List<KeepAlive> taken = new ArrayList<>(waiting.size());
-        waiting.drainTo(taken);
-        return taken;
+        List<KeepAlive> batch = new ArrayList<>(queue.size());
+        queue.drainTo(batch);
+        return batch;
     }
 }

@@ -23,8 +23,12 @@ import java.util.function.Consumer;
 
 /**
  * The leader's duties during one term: confirming keep-alives, and expiring sessions and
- * time-limited holds. Owned by the tick thread. Callbacks from other threads are posted to it, and
- * ignored once the term has ended.
+ * time-limited holds. Owned by the tick thread. Callbacks from other threads are posted to the tick
+ * thread, and ignored once the term has ended.
+ *
+ * <p>Keep-alives are answered in <i>rounds</i>, each of which confirms leadership with a majority
+ * once. In this class, {@code nowNanos} is monotonic time, {@code leaderNanos} is {@link
+ * LeaderTime}, and {@code clockMillis} is the {@link ClusterClock}.
  */
 final class LeaderTerm {
 
@@ -38,7 +42,10 @@ final class LeaderTerm {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long IDLE_STAMP_MILLIS = 1_000;
 
-    /** A session gets a checkpoint when it has been silent for its TTL divided by this. */
+    /**
+     * A session gets a {@linkplain TtlCheckpoints TTL checkpoint} when it has been silent for its
+     * TTL divided by this.
+     */
     private static final int CHECKPOINT_DIVISOR = 3;
 
     /**
@@ -66,23 +73,23 @@ final class LeaderTerm {
 
     private static final class Expiry {
         /** Keep-alives that arrived after the expiry was proposed, and await its outcome. */
-        private final List<KeepAliveReply> waiting = new ArrayList<>();
+        private final List<KeepAliveReply> pendingReplies = new ArrayList<>();
 
-        private boolean inFlight = true;
+        private boolean isInFlight = true;
     }
 
     private final TreeSet<Command.ExpireHold> expiringHolds =
             new TreeSet<>(
                     Comparator.comparingLong(Command.ExpireHold::token)
                             .thenComparing(Command.ExpireHold::name));
-    private List<KeepAlive> inRound = List.of();
-    private boolean roundInFlight;
+    private List<KeepAlive> roundKeepAlives = List.of();
+    private boolean isRoundInFlight;
 
     /** The earliest start of the next round. */
     private long roundDueNanos;
 
-    private boolean stampInFlight;
-    private boolean formatInFlight;
+    private boolean isStampInFlight;
+    private boolean isFormatChangeInFlight;
     private boolean hasEnded;
 
     LeaderTerm(
@@ -113,9 +120,9 @@ final class LeaderTerm {
     }
 
     /**
-     * Takes over a session from the previous leader. The keep-alives that leader received are
-     * unknown, so the session gets its full TTL or, if it has a checkpoint, the remaining TTL plus
-     * the failover extension.
+     * Takes over a session from the previous leader. This node does not know which keep-alives its
+     * predecessor received, so the session gets its full TTL or, if it has a checkpoint, the
+     * remaining TTL plus the failover extension.
      */
     void sessionTakenOver(SessionRecord session, long clockMillis, long leaderNanos) {
         if (session.deadlineMillis() == 0) {
@@ -124,21 +131,22 @@ final class LeaderTerm {
         }
         checkpoints.addExisting(session.id());
         long ttlNanos = TimeUnit.MILLISECONDS.toNanos(session.ttlMillis());
-        long leftNanos = TimeUnit.MILLISECONDS.toNanos(session.deadlineMillis() - clockMillis);
+        long remainingNanos = TimeUnit.MILLISECONDS.toNanos(session.deadlineMillis() - clockMillis);
         long extensionNanos =
                 Math.min(MAX_FAILOVER_EXTENSION_NANOS, ttlNanos / FAILOVER_EXTENSION_DIVISOR);
-        long grantedNanos = Math.min(ttlNanos, Math.max(0, leftNanos) + extensionNanos);
+        long grantedNanos = Math.min(ttlNanos, Math.max(0, remainingNanos) + extensionNanos);
         watch(session.id(), ttlNanos, leaderNanos, leaderNanos + grantedNanos);
     }
 
     /**
      * Resumes a term that this node has already led. There has been no other leader in between, so
-     * its earlier checkpoints and expiries may still be in flight and missing from the state. No
-     * keep-alive is therefore acknowledged until a reset of that session's TTL has committed.
+     * this node's earlier checkpoints and expiries may still be in flight and missing from the
+     * state. A session's keep-alives are therefore acknowledged only after a reset of its TTL has
+     * committed.
      */
-    void resume(List<SessionRecord> open) {
+    void resume(List<SessionRecord> openSessions) {
         if (log.read(LockStateMachine::format) >= Command.Kind.RESET_TTL.format()) {
-            open.forEach(session -> checkpoints.addPossible(session.id()));
+            openSessions.forEach(session -> checkpoints.addUncertain(session.id()));
         }
     }
 
@@ -156,18 +164,18 @@ final class LeaderTerm {
     void sessionEnded(SessionId session) {
         timers.remove(session);
         checkpoints.sessionEnded(session);
-        Expiry ended = expiringSessions.remove(session);
-        if (ended != null) {
-            ended.waiting.forEach(KeepAliveReply::expired);
+        Expiry expiry = expiringSessions.remove(session);
+        if (expiry != null) {
+            expiry.pendingReplies.forEach(KeepAliveReply::expired);
         }
     }
 
     void end() {
         hasEnded = true;
-        inRound.forEach(waiting -> waiting.reply().unconfirmed());
+        roundKeepAlives.forEach(keepAlive -> keepAlive.reply().unconfirmed());
         expiringSessions
                 .values()
-                .forEach(expiry -> expiry.waiting.forEach(KeepAliveReply::unconfirmed));
+                .forEach(expiry -> expiry.pendingReplies.forEach(KeepAliveReply::unconfirmed));
         checkpoints.termEnded();
     }
 
@@ -191,7 +199,7 @@ final class LeaderTerm {
      * started too recently. Returns the delay until the next call, at most {@code maxNanos}.
      */
     long confirm(long nowNanos, long maxNanos) {
-        if (roundInFlight || !keepAlives.hasWaiting()) {
+        if (isRoundInFlight || !keepAlives.hasWaiting()) {
             return maxNanos;
         }
         long dueInNanos = roundDueNanos - nowNanos;
@@ -204,8 +212,8 @@ final class LeaderTerm {
 
     private void startRound(long nowNanos) {
         roundDueNanos = nowNanos + ROUND_GAP_NANOS;
-        roundInFlight = true;
-        inRound = keepAlives.takeAll();
+        isRoundInFlight = true;
+        roundKeepAlives = keepAlives.takeAll();
         log.confirmLeadership(confirmed -> tickThread.execute(() -> roundEnded(confirmed)));
     }
 
@@ -213,13 +221,13 @@ final class LeaderTerm {
         if (hasEnded) {
             return;
         }
-        List<KeepAlive> answered = inRound;
-        inRound = List.of();
-        roundInFlight = false;
+        List<KeepAlive> batch = roundKeepAlives;
+        roundKeepAlives = List.of();
+        isRoundInFlight = false;
         if (confirmed) {
-            answered.forEach(waiting -> answer(waiting.session(), waiting.reply()));
+            batch.forEach(keepAlive -> answer(keepAlive.session(), keepAlive.reply()));
         } else {
-            answered.forEach(waiting -> waiting.reply().unconfirmed());
+            batch.forEach(keepAlive -> keepAlive.reply().unconfirmed());
         }
     }
 
@@ -227,8 +235,8 @@ final class LeaderTerm {
         Expiry expiry = expiringSessions.get(session);
         if (expiry != null) {
             // The expiry may still be applied, so the client must not be told that its session is
-            // alive. It waits for what the log decides.
-            expiry.waiting.add(reply);
+            // alive. The reply waits for the outcome of the expiry.
+            expiry.pendingReplies.add(reply);
         } else if (checkpoints.needsReset(session)) {
             checkpoints.answerAfterReset(session, reply);
         } else {
@@ -255,36 +263,41 @@ final class LeaderTerm {
      * ones.
      */
     void reviewSessions(long leaderNanos) {
-        boolean hasCheckpoints =
+        boolean supportsCheckpoints =
                 log.read(LockStateMachine::format) >= Command.Kind.CHECKPOINT_TTL.format();
-        Timer due = timers.due(leaderNanos);
-        while (due != null && expiringSessions.size() < maxExpiring && checkpoints.hasRoom()) {
-            review(due, leaderNanos, hasCheckpoints);
-            due = timers.due(leaderNanos);
+        Timer timer = timers.due(leaderNanos);
+        while (timer != null && expiringSessions.size() < maxExpiring && checkpoints.hasRoom()) {
+            review(timer, leaderNanos, supportsCheckpoints);
+            timer = timers.due(leaderNanos);
         }
     }
 
-    private void review(Timer due, long leaderNanos, boolean hasCheckpoints) {
-        OptionalLong heard = lastHeard.lastHeardNanos(due.session());
-        long deadline = deadline(due, heard);
-        long silentSince = later(due.sinceNanos(), heard.orElse(due.sinceNanos()));
-        long checkpointNanos = silentSince + due.ttlNanos() / CHECKPOINT_DIVISOR;
-        boolean mayCheckpoint = hasCheckpoints && !checkpoints.contains(due.session());
-        if (deadline - leaderNanos <= 0) {
-            timers.set(due.dueAt(leaderNanos + RETRY_NANOS));
-            expire(due.session());
+    private void review(Timer timer, long leaderNanos, boolean supportsCheckpoints) {
+        OptionalLong lastHeardNanos = lastHeard.lastHeardNanos(timer.session());
+        long deadlineNanos = deadline(timer, lastHeardNanos);
+        long silentSinceNanos =
+                later(timer.sinceNanos(), lastHeardNanos.orElse(timer.sinceNanos()));
+        long checkpointNanos = silentSinceNanos + timer.ttlNanos() / CHECKPOINT_DIVISOR;
+        boolean mayCheckpoint = supportsCheckpoints && !checkpoints.contains(timer.session());
+        if (deadlineNanos - leaderNanos <= 0) {
+            timers.set(timer.dueAt(leaderNanos + RETRY_NANOS));
+            expire(timer.session());
         } else if (mayCheckpoint && checkpointNanos - leaderNanos <= 0) {
-            timers.set(due.dueAt(earlier(deadline, leaderNanos + RETRY_NANOS)));
-            checkpointTtl(due.session(), leaderNanos - silentSince);
+            timers.set(timer.dueAt(earlier(deadlineNanos, leaderNanos + RETRY_NANOS)));
+            checkpointTtl(timer.session(), leaderNanos - silentSinceNanos);
         } else {
-            timers.set(due.dueAt(mayCheckpoint ? earlier(deadline, checkpointNanos) : deadline));
+            timers.set(
+                    timer.dueAt(
+                            mayCheckpoint
+                                    ? earlier(deadlineNanos, checkpointNanos)
+                                    : deadlineNanos));
         }
     }
 
-    private static long deadline(Timer due, OptionalLong heard) {
-        return heard.isPresent()
-                ? later(due.minDeadlineNanos(), heard.getAsLong() + due.ttlNanos())
-                : due.minDeadlineNanos();
+    private static long deadline(Timer timer, OptionalLong lastHeardNanos) {
+        return lastHeardNanos.isPresent()
+                ? later(timer.minDeadlineNanos(), lastHeardNanos.getAsLong() + timer.ttlNanos())
+                : timer.minDeadlineNanos();
     }
 
     private static long later(long oneNanos, long otherNanos) {
@@ -307,13 +320,13 @@ final class LeaderTerm {
     }
 
     private void expire(SessionId session) {
-        Expiry known = expiringSessions.get(session);
+        Expiry previousExpiry = expiringSessions.get(session);
         Optional<Long> lastCommand = lastCommand(session);
-        if (lastCommand.isEmpty() || (known != null && known.inFlight)) {
+        if (lastCommand.isEmpty() || (previousExpiry != null && previousExpiry.isInFlight)) {
             return;
         }
-        Expiry expiry = known == null ? new Expiry() : known;
-        expiry.inFlight = true;
+        Expiry expiry = previousExpiry == null ? new Expiry() : previousExpiry;
+        expiry.isInFlight = true;
         expiringSessions.put(session, expiry);
         propose(
                 new Command.ExpireSession(session, lastCommand.get()),
@@ -325,34 +338,34 @@ final class LeaderTerm {
         if (expiry == null) {
             return;
         }
-        expiry.inFlight = false;
-        // If the verdict is unknown, the expiry may still be applied, so nothing is confirmed. It
-        // is
-        // proposed again. Once that has been applied, the first one has been too, or never will be.
+        expiry.isInFlight = false;
+        // If the verdict is unknown, the expiry may still be applied, so the keep-alives keep
+        // waiting and the expiry is proposed again. Once the second proposal has been applied, the
+        // first has been applied too, or never will be.
         if (verdict.kind() != Verdict.Kind.UNKNOWN) {
             expiringSessions.remove(session);
-            expiry.waiting.forEach(reply -> answer(session, reply));
+            expiry.pendingReplies.forEach(reply -> answer(session, reply));
         }
     }
 
     // -- hold time limits
 
     void expireHolds(long clockMillis) {
-        int room = maxExpiring - expiringHolds.size();
-        for (Command.ExpireHold overdue : overdueHolds(clockMillis)) {
-            if (room > 0 && expiringHolds.add(overdue)) {
-                room--;
-                propose(overdue, verdict -> holdExpiryEnded(overdue, verdict));
+        int freeSlots = maxExpiring - expiringHolds.size();
+        for (Command.ExpireHold command : overdueHolds(clockMillis)) {
+            if (freeSlots > 0 && expiringHolds.add(command)) {
+                freeSlots--;
+                propose(command, verdict -> holdExpiryEnded(command, verdict));
             }
         }
     }
 
     /**
-     * Proposes the next batch of hold expiries as soon as this one completes, without waiting for
-     * the next tick.
+     * Proposes the next batch of hold expiries as soon as the current batch completes, without
+     * waiting for the next tick.
      */
-    private void holdExpiryEnded(Command.ExpireHold proposed, Verdict verdict) {
-        expiringHolds.remove(proposed);
+    private void holdExpiryEnded(Command.ExpireHold command, Verdict verdict) {
+        expiringHolds.remove(command);
         if (expiringHolds.isEmpty() && verdict.kind() == Verdict.Kind.DONE) {
             expireHolds(log.read(LockStateMachine::clockMillis));
         }
@@ -363,19 +376,19 @@ final class LeaderTerm {
     }
 
     /**
-     * Proposes a timestamp entry if there is deferred work or the log is idle. This bounds how far
-     * a failover can extend a hold's time limit.
+     * Proposes a timestamp entry if the state machine has deferred work, or if the log is idle
+     * while a deadline is pending. This bounds how far a failover can extend a hold's time limit.
      */
     void stamp(long clockMillis) {
-        if (stampInFlight || !log.read(state -> isStampDue(state, clockMillis))) {
+        if (isStampInFlight || !log.read(state -> isStampDue(state, clockMillis))) {
             return;
         }
-        stampInFlight = true;
+        isStampInFlight = true;
         propose(new Command.Stamp(), this::stampEnded);
     }
 
     private void stampEnded(Verdict verdict) {
-        stampInFlight = false;
+        isStampInFlight = false;
         if (verdict.kind() == Verdict.Kind.DONE) {
             stamp(log.read(LockStateMachine::clockMillis));
         }
@@ -388,12 +401,15 @@ final class LeaderTerm {
 
     // -- formats
 
-    /** Raises the log format once all members support a newer one and none holds it back. */
+    /**
+     * Raises the log format once all members support a newer one and no member's {@code
+     * hold-format} setting prevents it.
+     */
     void raiseFormat() {
         int format = log.unheldFormatOfAll();
-        if (!formatInFlight && format > log.read(LockStateMachine::format)) {
-            formatInFlight = true;
-            propose(new Command.RaiseFormat(format), result -> formatInFlight = false);
+        if (!isFormatChangeInFlight && format > log.read(LockStateMachine::format)) {
+            isFormatChangeInFlight = true;
+            propose(new Command.RaiseFormat(format), result -> isFormatChangeInFlight = false);
         }
     }
 }

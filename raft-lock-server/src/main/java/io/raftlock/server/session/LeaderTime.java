@@ -16,18 +16,18 @@ public final class LeaderTime {
      */
     private record Tick(long missedNanos, long limitNanos) {}
 
-    private volatile Tick last;
+    private volatile Tick lastTick;
 
     /** Starts with leader time equal to the monotonic clock. */
     public LeaderTime(long nowNanos) {
-        last = new Tick(0, nowNanos);
+        lastTick = new Tick(0, nowNanos);
     }
 
     /** Converts a monotonic time to leader time. */
     public long at(long nowNanos) {
-        Tick tick = last;
-        long counted = nowNanos - tick.missedNanos;
-        return counted - tick.limitNanos > 0 ? tick.limitNanos : counted;
+        Tick tick = lastTick;
+        long leaderNanos = nowNanos - tick.missedNanos;
+        return leaderNanos - tick.limitNanos > 0 ? tick.limitNanos : leaderNanos;
     }
 
     /**
@@ -37,7 +37,7 @@ public final class LeaderTime {
      * @param nextTickNanos the maximum time until the next tick
      */
     void ticked(long nowNanos, long missedNanos, long nextTickNanos) {
-        long missed = last.missedNanos + missedNanos;
-        last = new Tick(missed, nowNanos - missed + nextTickNanos);
+        long totalMissedNanos = lastTick.missedNanos + missedNanos;
+        lastTick = new Tick(totalMissedNanos, nowNanos - totalMissedNanos + nextTickNanos);
     }
 }

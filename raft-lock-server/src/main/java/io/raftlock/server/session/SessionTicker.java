@@ -24,27 +24,32 @@ public final class SessionTicker {
     static final long IDLE_TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A tick that is late by more than this shows that the process was paused. */
-    private static final long LATE_NANOS = 2 * TICK_NANOS;
+    private static final long PAUSE_THRESHOLD_NANOS = 2 * TICK_NANOS;
 
-    private static final long MAX_NO_EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_EXPIRY_SUSPENSION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** After this much leader time sessions are reviewed, even if every tick is late. */
+    /**
+     * The {@link LeaderTime} after which sessions are checked for expiry even if every tick is
+     * late.
+     */
     private static final long MAX_REVIEW_GAP_NANOS = 10 * TICK_NANOS;
 
     /** How much of each pause counts as leader time while the process is starved. */
     private static final long STARVED_PAUSE_NANOS = 10 * TICK_NANOS;
 
     /** The process is starved if it has recently been paused this much longer than it has run. */
-    private static final long STARVED_NANOS = 4 * STARVED_PAUSE_NANOS;
+    private static final long STARVATION_THRESHOLD_NANOS = 4 * STARVED_PAUSE_NANOS;
 
     private final LeaderLog log;
     private final InternalLimits limits;
     private final LastHeard lastHeard;
     private final ClusterClock clock;
-    private final LeaderTime time;
+    private final LeaderTime leaderTime;
     private final Executor tickThread;
     private final KeepAliveInbox keepAlives;
-    private @Nullable LeaderTerm leading;
+
+    /** The term that this node is leading, or null on a follower. */
+    private @Nullable LeaderTerm leaderTerm;
 
     /** The most recent term in which this node was the leader. */
     private long lastTerm;
@@ -58,10 +63,10 @@ public final class SessionTicker {
      * The monotonic time until which expiry is suspended after a pause, so that the sockets can be
      * read first.
      */
-    private long noExpiryUntilNanos;
+    private long expirySuspendedUntilNanos;
 
     /** Leader time of the last review of sessions. */
-    private long reviewedNanos;
+    private long lastReviewNanos;
 
     /**
      * Recent pause time minus running time. Each pause adds at most {@link #STARVED_PAUSE_NANOS}.
@@ -78,10 +83,10 @@ public final class SessionTicker {
             LeaderLog log,
             LastHeard lastHeard,
             ClusterClock clock,
-            LeaderTime time,
+            LeaderTime leaderTime,
             Executor tickThread,
             long nowNanos) {
-        this(log, lastHeard, clock, time, tickThread, InternalLimits.STANDARD, nowNanos);
+        this(log, lastHeard, clock, leaderTime, tickThread, InternalLimits.STANDARD, nowNanos);
     }
 
     /** Creates a ticker in the follower state, with the given limits. */
@@ -89,7 +94,7 @@ public final class SessionTicker {
             LeaderLog log,
             LastHeard lastHeard,
             ClusterClock clock,
-            LeaderTime time,
+            LeaderTime leaderTime,
             Executor tickThread,
             InternalLimits limits,
             long nowNanos) {
@@ -97,53 +102,53 @@ public final class SessionTicker {
         this.log = log;
         this.lastHeard = lastHeard;
         this.clock = clock;
-        this.time = time;
+        this.leaderTime = leaderTime;
         this.tickThread = tickThread;
         keepAlives = new KeepAliveInbox(tickThread);
         lastTickNanos = nowNanos;
-        noExpiryUntilNanos = nowNanos;
+        expirySuspendedUntilNanos = nowNanos;
         startTick(nowNanos, TICK_NANOS);
     }
 
     /**
      * Starts a term as the leader. This node has not seen the keep-alives that its predecessor
-     * received, so every session without a checkpoint gets its full TTL again: after a failover a
-     * lock may be freed late, but never early.
+     * received, so every session without a {@linkplain TtlCheckpoints TTL checkpoint} gets its full
+     * TTL again: after a failover a lock may be freed late, but never early.
      */
     public void lead(long term, List<SessionRecord> sessions, long nowNanos) {
         follow();
         startTick(nowNanos, TICK_NANOS);
-        LeaderTerm next =
+        LeaderTerm newTerm =
                 new LeaderTerm(
                         term, log, lastHeard, keepAlives, tickThread, limits.expiries(), nowNanos);
-        long leaderNanos = time.at(nowNanos);
-        reviewedNanos = leaderNanos;
+        long leaderNanos = leaderTime.at(nowNanos);
+        lastReviewNanos = leaderNanos;
         long clockMillis = clock.millis(nowNanos);
-        sessions.forEach(open -> next.sessionTakenOver(open, clockMillis, leaderNanos));
+        sessions.forEach(session -> newTerm.sessionTakenOver(session, clockMillis, leaderNanos));
         if (term == lastTerm) {
-            next.resume(sessions);
+            newTerm.resume(sessions);
         }
         lastTerm = term;
-        leading = next;
+        leaderTerm = newTerm;
     }
 
     /** Steps down, and reports pending keep-alives as unconfirmed. */
     public void follow() {
-        if (leading != null) {
-            leading.end();
-            leading = null;
+        if (leaderTerm != null) {
+            leaderTerm.end();
+            leaderTerm = null;
         }
     }
 
     public void sessionStarted(SessionId session, long ttlMillis, long nowNanos) {
-        if (leading != null) {
-            leading.sessionStarted(session, ttlMillis, time.at(nowNanos));
+        if (leaderTerm != null) {
+            leaderTerm.sessionStarted(session, ttlMillis, leaderTime.at(nowNanos));
         }
     }
 
     public void sessionEnded(SessionId session) {
-        if (leading != null) {
-            leading.sessionEnded(session);
+        if (leaderTerm != null) {
+            leaderTerm.sessionEnded(session);
         }
     }
 
@@ -160,59 +165,63 @@ public final class SessionTicker {
      * next call in nanoseconds, at most {@link #IDLE_TICK_NANOS}.
      */
     public long turn(long nowNanos) {
-        long wantedNanos = leading != null && leading.hasSessions() ? TICK_NANOS : IDLE_TICK_NANOS;
+        long nextIntervalNanos =
+                leaderTerm != null && leaderTerm.hasSessions() ? TICK_NANOS : IDLE_TICK_NANOS;
         // Cut the idle interval short when the first session opens, or a pause could go unnoticed.
-        if (nowNanos - lastTickNanos >= intervalNanos || wantedNanos < intervalNanos) {
-            startTick(nowNanos, wantedNanos);
+        if (nowNanos - lastTickNanos >= intervalNanos || nextIntervalNanos < intervalNanos) {
+            startTick(nowNanos, nextIntervalNanos);
             tick(nowNanos);
         }
-        long toTickNanos = lastTickNanos + intervalNanos - nowNanos;
-        if (leading != null) {
-            return leading.confirm(nowNanos, toTickNanos);
+        long untilTickNanos = lastTickNanos + intervalNanos - nowNanos;
+        if (leaderTerm != null) {
+            return leaderTerm.confirm(nowNanos, untilTickNanos);
         }
         while (keepAlives.hasWaiting()) {
             keepAlives.takeAll().forEach(keepAlive -> keepAlive.reply().unconfirmed());
         }
-        return toTickNanos;
+        return untilTickNanos;
     }
 
     private void tick(long nowNanos) {
-        if (leading == null) {
+        if (leaderTerm == null) {
             return;
         }
-        leading.raiseFormat();
-        reviewSessions(leading, nowNanos);
+        leaderTerm.raiseFormat();
+        reviewSessions(leaderTerm, nowNanos);
         long clockMillis = clock.millis(nowNanos);
-        leading.expireHolds(clockMillis);
-        leading.stamp(clockMillis);
+        leaderTerm.expireHolds(clockMillis);
+        leaderTerm.stamp(clockMillis);
     }
 
     private void reviewSessions(LeaderTerm term, long nowNanos) {
-        long leaderNanos = time.at(nowNanos);
-        boolean hasReadSockets = nowNanos - noExpiryUntilNanos >= 0;
-        if (hasReadSockets || leaderNanos - reviewedNanos > MAX_REVIEW_GAP_NANOS) {
+        long leaderNanos = leaderTime.at(nowNanos);
+        boolean hasReadSockets = nowNanos - expirySuspendedUntilNanos >= 0;
+        if (hasReadSockets || leaderNanos - lastReviewNanos > MAX_REVIEW_GAP_NANOS) {
             // Keep-alives from the last pause may be unread, so check deadlines against a time
             // before that pause.
-            term.reviewSessions(hasReadSockets ? leaderNanos : reviewedNanos);
-            reviewedNanos = leaderNanos;
+            term.reviewSessions(hasReadSockets ? leaderNanos : lastReviewNanos);
+            lastReviewNanos = leaderNanos;
         }
     }
 
     /**
      * Starts a tick: excludes any preceding pause from leader time, and schedules the next tick.
      */
-    private void startTick(long nowNanos, long nextNanos) {
+    private void startTick(long nowNanos, long nextIntervalNanos) {
         long latenessNanos = nowNanos - lastTickNanos - intervalNanos;
-        boolean isLate = latenessNanos > LATE_NANOS;
+        boolean isLate = latenessNanos > PAUSE_THRESHOLD_NANOS;
         long missedNanos = Math.max(0, latenessNanos - countedPauseNanos());
         starvationNanos += isLate ? Math.min(latenessNanos, STARVED_PAUSE_NANOS) : -intervalNanos;
-        starvationNanos = Math.max(0, Math.min(starvationNanos, 2 * STARVED_NANOS));
+        starvationNanos = Math.max(0, Math.min(starvationNanos, 2 * STARVATION_THRESHOLD_NANOS));
         lastTickNanos = nowNanos;
-        intervalNanos = nextNanos;
-        time.ticked(
-                nowNanos, isLate ? missedNanos : 0, nextNanos + LATE_NANOS + countedPauseNanos());
+        intervalNanos = nextIntervalNanos;
+        leaderTime.ticked(
+                nowNanos,
+                isLate ? missedNanos : 0,
+                nextIntervalNanos + PAUSE_THRESHOLD_NANOS + countedPauseNanos());
         if (isLate) {
-            noExpiryUntilNanos = nowNanos + Math.min(latenessNanos, MAX_NO_EXPIRY_NANOS);
+            expirySuspendedUntilNanos =
+                    nowNanos + Math.min(latenessNanos, MAX_EXPIRY_SUSPENSION_NANOS);
         }
     }
 
@@ -223,6 +232,6 @@ public final class SessionTicker {
      * already includes it.
      */
     private long countedPauseNanos() {
-        return starvationNanos >= STARVED_NANOS ? STARVED_PAUSE_NANOS : 0;
+        return starvationNanos >= STARVATION_THRESHOLD_NANOS ? STARVED_PAUSE_NANOS : 0;
     }
 }

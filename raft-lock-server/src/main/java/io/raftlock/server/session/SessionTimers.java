@@ -9,14 +9,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** A timer for each open session, in leader time. Owned by the tick thread. */
+/** A timer for each open session, in {@link LeaderTime}. Owned by the tick thread. */
 final class SessionTimers {
     /**
-     * When to review a session, and what its deadline depends on.
+     * When to check a session for silence or expiry, and what its deadline depends on.
      *
      * @param sinceNanos when this leader started tracking the session
      * @param minDeadlineNanos the earliest expiry, even if the session sends nothing
-     * @param dueNanos when to review the session
+     * @param dueNanos the time of the next check
      */
     record Timer(
             SessionId session,
@@ -32,7 +32,7 @@ final class SessionTimers {
     private final Map<SessionId, Timer> bySession = new HashMap<>();
 
     // Monotonic times are compared by their difference: they may overflow.
-    private final TreeSet<Timer> inOrder =
+    private final TreeSet<Timer> byDueTime =
             new TreeSet<>(
                     Comparator.comparing(Timer::dueNanos, (a, b) -> Long.signum(a - b))
                             .thenComparingLong(timer -> timer.session().value()));
@@ -45,19 +45,19 @@ final class SessionTimers {
     void set(Timer timer) {
         remove(timer.session());
         bySession.put(timer.session(), timer);
-        inOrder.add(timer);
+        byDueTime.add(timer);
     }
 
     void remove(SessionId session) {
         Timer removed = bySession.remove(session);
         if (removed != null) {
-            inOrder.remove(removed);
+            byDueTime.remove(removed);
         }
     }
 
     /** Returns the timer that is due first, or null if none is due yet. */
     @Nullable Timer due(long nowNanos) {
-        Timer first = inOrder.isEmpty() ? null : inOrder.first();
+        Timer first = byDueTime.isEmpty() ? null : byDueTime.first();
         return first != null && first.dueNanos() - nowNanos <= 0 ? first : null;
     }
 }

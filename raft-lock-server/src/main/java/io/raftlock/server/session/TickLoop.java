@@ -9,24 +9,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 
-/** The tick thread: runs posted tasks in order, and the ticker's turns in between. */
+/**
+ * The tick thread: runs posted tasks in order, and timed work between them. One run of the timed
+ * work is called a <i>turn</i>.
+ */
 public final class TickLoop implements Executor, AutoCloseable {
-    private static final int MAX_POSTED = 1_000_000;
+    private static final int MAX_PENDING_TASKS = 1_000_000;
     private static final int MAX_TASKS_PER_TURN = 256;
-    private static final long STOP_MILLIS = 2_000;
+    private static final long STOP_TIMEOUT_MILLIS = 2_000;
 
-    private final BlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>(MAX_POSTED);
-    private final Consumer<Throwable> fatal;
+    private final BlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>(MAX_PENDING_TASKS);
+    private final Consumer<Throwable> fatalHandler;
     private volatile @Nullable Thread thread;
-    private volatile boolean stopped;
+    private volatile boolean isStopped;
 
     /**
      * Creates a loop that is not yet started.
      *
-     * @param fatal receives any exception from a task or turn, which ends the loop
+     * @param fatalHandler receives any exception from a task or turn, which ends the loop
      */
-    public TickLoop(Consumer<Throwable> fatal) {
-        this.fatal = fatal;
+    public TickLoop(Consumer<Throwable> fatalHandler) {
+        this.fatalHandler = fatalHandler;
     }
 
     /**
@@ -36,10 +39,10 @@ public final class TickLoop implements Executor, AutoCloseable {
      *     its next call in nanoseconds; called sooner if tasks are posted
      */
     public void start(LongUnaryOperator turn) {
-        Thread started = new Thread(() -> run(turn), "tick");
-        started.setDaemon(true);
-        thread = started;
-        started.start();
+        Thread newThread = new Thread(() -> run(turn), "tick");
+        newThread.setDaemon(true);
+        thread = newThread;
+        newThread.start();
     }
 
     /**
@@ -55,12 +58,12 @@ public final class TickLoop implements Executor, AutoCloseable {
     private void run(LongUnaryOperator turn) {
         try {
             long waitNanos = 0;
-            while (!stopped) {
+            while (!isStopped) {
                 Runnable task = inbox.poll(waitNanos, TimeUnit.NANOSECONDS);
                 // Tasks that arrive together share a turn, but do not delay it for long.
-                for (int left = MAX_TASKS_PER_TURN; task != null; left--) {
+                for (int remainingTasks = MAX_TASKS_PER_TURN; task != null; remainingTasks--) {
                     task.run();
-                    task = left > 1 ? inbox.poll() : null;
+                    task = remainingTasks > 1 ? inbox.poll() : null;
                 }
                 waitNanos = turn.applyAsLong(System.nanoTime());
             }
@@ -68,21 +71,21 @@ public final class TickLoop implements Executor, AutoCloseable {
             // Only close() interrupts this thread.
             Thread.currentThread().interrupt();
         } catch (Throwable failure) {
-            fatal.accept(failure);
+            fatalHandler.accept(failure);
         }
     }
 
     /** Stops the loop and discards pending tasks. */
     @Override
     public void close() {
-        stopped = true;
-        Thread running = thread;
-        if (running == null) {
+        isStopped = true;
+        Thread tickThread = thread;
+        if (tickThread == null) {
             return;
         }
-        running.interrupt();
+        tickThread.interrupt();
         try {
-            running.join(STOP_MILLIS);
+            tickThread.join(STOP_TIMEOUT_MILLIS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

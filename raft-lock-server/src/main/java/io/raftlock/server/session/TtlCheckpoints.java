@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Tracks the sessions that have, or may have, a TTL checkpoint in the log. The next leader gives
- * such a session only its remaining TTL. Its keep-alives are therefore acknowledged only after a
+ * Tracks the sessions that have, or may have, a TTL checkpoint in the log. A checkpoint records how
+ * long a session has been silent, and a TTL reset clears it. The next leader gives a checkpointed
+ * session only its remaining TTL. The session's keep-alives are therefore acknowledged only after a
  * TTL reset has committed; otherwise a crash in between could expire a session that its client
  * relies on.
  *
@@ -27,10 +28,10 @@ final class TtlCheckpoints {
 
     private final Proposals proposals;
     private final BiConsumer<SessionId, KeepAliveReply> answer;
-    private final Set<SessionId> checkpointed = new HashSet<>();
+    private final Set<SessionId> checkpointedSessions = new HashSet<>();
 
     /** Sessions for which a checkpoint or an expiry may still be in flight. */
-    private final Set<SessionId> possible = new HashSet<>();
+    private final Set<SessionId> uncertainSessions = new HashSet<>();
 
     /** Keep-alives that wait for the reset of their session's TTL. */
     private final Map<SessionId, List<KeepAliveReply>> awaitingReset = new HashMap<>();
@@ -51,23 +52,23 @@ final class TtlCheckpoints {
 
     /** Records that the log already has a checkpoint for the session. */
     void addExisting(SessionId session) {
-        checkpointed.add(session);
+        checkpointedSessions.add(session);
     }
 
     /** Records that a checkpoint or an expiry of the session may still commit. */
-    void addPossible(SessionId session) {
-        possible.add(session);
+    void addUncertain(SessionId session) {
+        uncertainSessions.add(session);
     }
 
     boolean contains(SessionId session) {
-        return checkpointed.contains(session);
+        return checkpointedSessions.contains(session);
     }
 
     /**
      * Returns whether a TTL reset must commit before the session's keep-alives are acknowledged.
      */
     boolean needsReset(SessionId session) {
-        return checkpointed.contains(session) || possible.contains(session);
+        return checkpointedSessions.contains(session) || uncertainSessions.contains(session);
     }
 
     boolean hasRoom() {
@@ -76,7 +77,7 @@ final class TtlCheckpoints {
 
     /** Proposes a checkpoint of a session that has none. */
     void propose(Command.CheckpointTtl checkpoint) {
-        checkpointed.add(checkpoint.session());
+        checkpointedSessions.add(checkpoint.session());
         checkpointsInFlight++;
         proposals.propose(checkpoint, verdict -> checkpointEnded(checkpoint.session(), verdict));
     }
@@ -84,7 +85,7 @@ final class TtlCheckpoints {
     private void checkpointEnded(SessionId session, Verdict verdict) {
         checkpointsInFlight--;
         if (verdict.isWithoutEffect() && !awaitingReset.containsKey(session)) {
-            checkpointed.remove(session);
+            checkpointedSessions.remove(session);
         }
     }
 
@@ -113,8 +114,8 @@ final class TtlCheckpoints {
         resetsInFlight--;
         List<KeepAliveReply> replies = takeReplies(session);
         if (verdict.kind() == Verdict.Kind.DONE) {
-            checkpointed.remove(session);
-            possible.remove(session);
+            checkpointedSessions.remove(session);
+            uncertainSessions.remove(session);
             replies.forEach(reply -> answer.accept(session, reply));
         } else {
             replies.forEach(KeepAliveReply::unconfirmed);
@@ -128,8 +129,8 @@ final class TtlCheckpoints {
     }
 
     void sessionEnded(SessionId session) {
-        checkpointed.remove(session);
-        possible.remove(session);
+        checkpointedSessions.remove(session);
+        uncertainSessions.remove(session);
         resetsToPropose.remove(session);
         takeReplies(session).forEach(KeepAliveReply::expired);
     }
