@@ -46,18 +46,18 @@ final class Administrator implements Administration {
         } else if (request instanceof Request.DescribeProgress) {
             answer.accept(group.progress());
         } else if (request instanceof Request.ChangeMembership change) {
-            change(change.change(), answer);
+            changeMembership(change.change(), answer);
         } else if (request instanceof Request.ReadBackup read) {
             backups.read(read, withLeaderAddress(answer));
         } else if (request instanceof Request.TransferLeadership transfer) {
-            transfer(transfer.memberId(), withLeaderAddress(answer));
+            transferLeadership(transfer.memberId(), withLeaderAddress(answer));
         } else {
             answer.accept(
                     new Response.Refused(ErrorCode.MALFORMED, "not an administrative request"));
         }
     }
 
-    private void transfer(String memberId, Consumer<Response> answer) {
+    private void transferLeadership(String memberId, Consumer<Response> answer) {
         if (!group.isLeading()) {
             answer.accept(new Response.NotLeader(""));
             return;
@@ -82,9 +82,9 @@ final class Administrator implements Administration {
                                                 ErrorCode.CHANGE_REFUSED, failure.get())));
     }
 
-    private void change(MembershipChange change, Consumer<Response> answer) {
+    private void changeMembership(MembershipChange change, Consumer<Response> answer) {
         try {
-            group.changeMembership(checked(change), withLeaderAddress(answer));
+            group.changeMembership(canonicalize(change), withLeaderAddress(answer));
         } catch (ConfigException | IllegalArgumentException invalid) {
             answer.accept(
                     new Response.Refused(
@@ -102,21 +102,21 @@ final class Administrator implements Administration {
                                 : response);
     }
 
-    /** Validates the change's addresses and returns it with them in canonical form. */
-    private static MembershipChange checked(MembershipChange change) {
+    /** Validates the addresses in the change, and converts them to canonical form. */
+    private static MembershipChange canonicalize(MembershipChange change) {
         if (change instanceof MembershipChange.Add add) {
-            return new MembershipChange.Add(checked(add.member()));
+            return new MembershipChange.Add(canonicalize(add.member()));
         }
         if (change instanceof MembershipChange.Replace replace) {
-            return new MembershipChange.Replace(replace.id(), checked(replace.by()));
+            return new MembershipChange.Replace(replace.id(), canonicalize(replace.by()));
         }
         if (change instanceof MembershipChange.Update update) {
-            return new MembershipChange.Update(checked(update.member()));
+            return new MembershipChange.Update(canonicalize(update.member()));
         }
         return change;
     }
 
-    private static MemberAddresses checked(MemberAddresses member) {
+    private static MemberAddresses canonicalize(MemberAddresses member) {
         return ServerConfig.Member.parse(member.id(), member.raft(), member.client()).addresses();
     }
 

@@ -35,7 +35,8 @@ final class CertificatePages implements AdminPages, MeterBinder {
         Health health = pages.health();
         CertificateStatus status = tls.status();
         StringBuilder text = new StringBuilder(health.text());
-        status.expiryWarnings(Instant.now()).forEach(each -> text.append("; tls: ").append(each));
+        status.expiryWarnings(Instant.now())
+                .forEach(warning -> text.append("; tls: ").append(warning));
         if (status.isRenewalRefused()) {
             text.append("; tls: the changed certificate files are not in use, the log says why");
         }
@@ -44,14 +45,15 @@ final class CertificatePages implements AdminPages, MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        bind(registry, "node", () -> tls.status().node());
-        bind(registry, "ca", () -> tls.status().ca());
+        registerExpiryGauges(registry, "node", () -> tls.status().node());
+        registerExpiryGauges(registry, "ca", () -> tls.status().ca());
         Gauge.builder("raftlock.tls.renewal.refused", () -> tls.status().isRenewalRefused() ? 1 : 0)
                 .description("1 while changed certificate files cannot be used")
                 .register(registry);
     }
 
-    private static void bind(MeterRegistry registry, String name, Supplier<Validity> validity) {
+    private static void registerExpiryGauges(
+            MeterRegistry registry, String name, Supplier<Validity> validity) {
         Gauge.builder(
                         "raftlock.tls.certificate.expiry.timestamp.seconds",
                         () -> validity.get().until().getEpochSecond())

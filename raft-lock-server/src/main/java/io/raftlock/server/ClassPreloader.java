@@ -25,13 +25,13 @@ import java.util.stream.Stream;
 final class ClassPreloader {
     private static final Logger LOG = LoggerFactory.getLogger(ClassPreloader.class);
 
-    private static final List<String> ONE_OF_EACH_JAR =
+    private static final List<String> ONE_CLASS_PER_JAR =
             List.of(
                     ClassPreloader.class.getName(),
                     ProtocolLimits.class.getName(),
                     "com.alipay.sofa.jraft.Node");
 
-    private static final List<String> FOLDERS =
+    private static final List<String> PACKAGE_PATHS =
             List.of("io/raftlock/protocol/", "io/raftlock/server/", "com/alipay/sofa/jraft/");
 
     private static final String SUFFIX = ".class";
@@ -39,17 +39,19 @@ final class ClassPreloader {
     private ClassPreloader() {}
 
     static void load() {
-        load(ClassPreloader.class.getClassLoader(), ONE_OF_EACH_JAR);
+        load(ClassPreloader.class.getClassLoader(), ONE_CLASS_PER_JAR);
     }
 
-    /** Loads all classes from the jars that contain the given ones. Skips classes outside jars. */
-    static void load(ClassLoader loader, List<String> oneOfEachJar) {
+    /**
+     * Loads all classes from the jars that contain the named classes. Skips classes outside jars.
+     */
+    static void load(ClassLoader loader, List<String> oneClassPerJar) {
         Set<String> locations = new LinkedHashSet<>();
-        for (String one : oneOfEachJar) {
+        for (String className : oneClassPerJar) {
             try {
-                locations.add(locationOf(loader.loadClass(one)));
+                locations.add(locationOf(loader.loadClass(className)));
             } catch (ClassNotFoundException missing) {
-                LOG.debug("{} is not preloaded", one, missing);
+                LOG.debug("{} is not preloaded", className, missing);
             }
         }
         for (String location : locations) {
@@ -62,8 +64,8 @@ final class ClassPreloader {
     }
 
     /** Returns the URL of the jar, or of a directory in a jar, that the class is from. */
-    private static String locationOf(Class<?> one) {
-        CodeSource source = one.getProtectionDomain().getCodeSource();
+    private static String locationOf(Class<?> type) {
+        CodeSource source = type.getProtectionDomain().getCodeSource();
         String location = source == null ? "" : String.valueOf(source.getLocation());
         return location.startsWith("jar:") ? location : "jar:" + location + "!/";
     }
@@ -72,20 +74,20 @@ final class ClassPreloader {
         JarURLConnection connection = (JarURLConnection) new URL(location).openConnection();
         connection.setUseCaches(false);
         String folder = connection.getEntryName() == null ? "" : connection.getEntryName();
-        try (JarFile open = connection.getJarFile();
-                Stream<JarEntry> entries = open.stream()) {
+        try (JarFile jar = connection.getJarFile();
+                Stream<JarEntry> entries = jar.stream()) {
             return entries.map(JarEntry::getName)
                     .filter(file -> file.startsWith(folder))
                     .map(file -> file.substring(folder.length()))
-                    .filter(ClassPreloader::isClass)
+                    .filter(ClassPreloader::shouldPreload)
                     .map(file -> file.substring(0, file.length() - SUFFIX.length()))
                     .map(file -> file.replace('/', '.'))
                     .toList();
         }
     }
 
-    private static boolean isClass(String file) {
-        return file.endsWith(SUFFIX) && FOLDERS.stream().anyMatch(file::startsWith);
+    private static boolean shouldPreload(String file) {
+        return file.endsWith(SUFFIX) && PACKAGE_PATHS.stream().anyMatch(file::startsWith);
     }
 
     private static void load(ClassLoader loader, String name) {
@@ -93,7 +95,7 @@ final class ClassPreloader {
             // Asking for its constructors links the class, but does not initialise it.
             Constructor<?>[] unused = Class.forName(name, false, loader).getDeclaredConstructors();
         } catch (ClassNotFoundException | LinkageError incomplete) {
-            // The engine has optional parts, for libraries that are absent.
+            // Some optional classes of the engine depend on libraries that are absent.
             LOG.debug("{} is not preloaded", name, incomplete);
         }
     }

@@ -40,11 +40,11 @@ final class Exposure implements AutoCloseable {
     }
 
     /**
-     * Describes the exposure as a phrase that follows "this node". Returns empty if there is none,
-     * or if it is intentional.
+     * Describes the exposure as a phrase that completes a sentence starting with "this node".
+     * Returns empty if the node is not exposed, or is exposed intentionally.
      */
     static Optional<String> of(NodeConfig config, ReplicatedLog log) {
-        return Stream.concat(config.exposure().stream(), anonymous(config, log).stream())
+        return Stream.concat(config.exposure().stream(), anonymousAccess(config, log).stream())
                 .reduce((first, second) -> first + ", and " + second);
     }
 
@@ -52,13 +52,13 @@ final class Exposure implements AutoCloseable {
      * Describes anonymous access. Returns empty while there is no leader, because the node may not
      * have replayed the users yet.
      */
-    private static Optional<String> anonymous(NodeConfig config, ReplicatedLog log) {
+    private static Optional<String> anonymousAccess(NodeConfig config, ReplicatedLog log) {
         return config.needsProtection() && hasLeader(log)
-                ? log.read(state -> anonymous(state.access()))
+                ? log.read(state -> anonymousAccess(state.access()))
                 : Optional.empty();
     }
 
-    private static Optional<String> anonymous(Access access) {
+    private static Optional<String> anonymousAccess(Access access) {
         if (!access.isOn()) {
             return Optional.of("serves callers without credentials, as the cluster has no users");
         }
@@ -74,7 +74,7 @@ final class Exposure implements AutoCloseable {
     /** Warns of missing TLS now, and of missing authentication when the node knows the users. */
     void warn() {
         config.exposure()
-                .ifPresent(plain -> logWarning(plain, "require \"tls\" (docs/security.md)"));
+                .ifPresent(exposure -> logWarning(exposure, "require \"tls\" (docs/security.md)"));
         if (config.needsProtection()) {
             Future<?> unused =
                     checks.scheduleWithFixedDelay(this::checkUsers, 1, 1, TimeUnit.SECONDS);
@@ -83,9 +83,11 @@ final class Exposure implements AutoCloseable {
 
     private void checkUsers() {
         if (log.isLeading() || (hasLeader(log) && ++secondsWithLeader >= CATCH_UP_SECONDS)) {
-            anonymous(config, log)
+            anonymousAccess(config, log)
                     .ifPresent(
-                            open -> logWarning(open, "give each client a user (docs/access.md)"));
+                            exposure ->
+                                    logWarning(
+                                            exposure, "give each client a user (docs/access.md)"));
             close();
         }
     }

@@ -25,7 +25,7 @@ public final class GroupSetup {
     /**
      * Probes which members are running, using this node's certificate.
      *
-     * @throws ConfigException if its TLS files cannot be used
+     * @throws ConfigException if the node's TLS files cannot be used
      */
     public static Census census(NodeConfig config) throws NodeStartException {
         try (NodeTls tls = tls(config)) {

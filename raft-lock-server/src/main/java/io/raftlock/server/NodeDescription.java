@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 
 /** Describes this node to clients. Slow responses are computed on dedicated threads. */
 final class NodeDescription implements NodeFacts, AutoCloseable {
-    private static final int MAX_WAITING = 64;
+    private static final int MAX_QUEUED_REQUESTS = 64;
     private static final long IDLE_SECONDS = 10;
 
     private final NodeConfig nodeConfig;
@@ -39,13 +39,16 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     private final ReplicatedLog log;
     private final long startedEpochMillis = System.currentTimeMillis();
 
-    /** Owned by the thread that computes digests. */
+    /** Owned by the {@link #statusExecutor} thread. */
     private @Nullable StateSummary lastSummary;
 
-    private final ThreadPoolExecutor digests = thread("status");
+    private final ThreadPoolExecutor statusExecutor = newSingleThreadExecutor("status");
 
-    /** A thread of its own, since the engine may block it for as long as a disk stalls. */
-    private final ThreadPoolExecutor members = thread("members");
+    /**
+     * Lists the members on a separate thread, because the engine may block that call for as long as
+     * a disk stalls.
+     */
+    private final ThreadPoolExecutor membersExecutor = newSingleThreadExecutor("members");
 
     NodeDescription(NodeConfig nodeConfig, ReplicatedLog log) {
         this.nodeConfig = nodeConfig;
@@ -53,14 +56,14 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
         this.log = log;
     }
 
-    private static ThreadPoolExecutor thread(String name) {
+    private static ThreadPoolExecutor newSingleThreadExecutor(String name) {
         ThreadPoolExecutor executor =
                 new ThreadPoolExecutor(
                         1,
                         1,
                         IDLE_SECONDS,
                         TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(MAX_WAITING),
+                        new ArrayBlockingQueue<>(MAX_QUEUED_REQUESTS),
                         task -> {
                             Thread thread = new Thread(task, name);
                             thread.setDaemon(true);
@@ -78,7 +81,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     @Override
     public Response info() {
         int format = log.read(LockStateMachine::format);
-        boolean isHeld =
+        boolean isFormatHeldBack =
                 nodeConfig.formatLimit() < Formats.NEWEST
                         || log.unheldFormatOfAll() < log.formatOfAll();
         return new Response.NodeInfo(
@@ -86,7 +89,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
                 startedEpochMillis,
                 format,
                 Formats.NEWEST,
-                isHeld && format < Formats.NEWEST);
+                isFormatHeldBack && format < Formats.NEWEST);
     }
 
     @Override
@@ -139,35 +142,35 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
 
     @Override
     public Optional<String> objectionToTtl(long ttlMillis) {
-        Duration requested = Duration.ofMillis(ttlMillis);
+        Duration ttl = Duration.ofMillis(ttlMillis);
         Duration min = config.session().min();
         Duration max = config.session().max();
-        if (min.compareTo(requested) <= 0 && requested.compareTo(max) <= 0) {
+        if (min.compareTo(ttl) <= 0 && ttl.compareTo(max) <= 0) {
             return Optional.empty();
         }
         return Optional.of(
                 ("found a session TTL of %s, expected %s to %s: change the client's sessionTtl, or"
                                 + " session.min-ttl and session.max-ttl of all nodes")
                         .formatted(
-                                DurationText.format(requested),
+                                DurationText.format(ttl),
                                 DurationText.format(min),
                                 DurationText.format(max)));
     }
 
     @Override
     public void status(Consumer<Response> answer) {
-        answer(digests, this::status, answer);
+        answerAsync(statusExecutor, this::status, answer);
     }
 
     @Override
     public void members(Consumer<Response> answer) {
-        answer(
-                members,
+        answerAsync(
+                membersExecutor,
                 () -> new Response.Members(config.self().raft().toString(), log.memberAddresses()),
                 answer);
     }
 
-    private static void answer(
+    private static void answerAsync(
             Executor thread, Supplier<Response> query, Consumer<Response> answer) {
         try {
             thread.execute(() -> answer.accept(query.get()));
@@ -196,18 +199,18 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
      * ten times as long as it took to compute.
      */
     private StateSummary summary() {
-        StateSummary known = lastSummary;
-        if (known != null && known.isFresh(System.nanoTime())) {
-            return known;
+        StateSummary cachedSummary = lastSummary;
+        if (cachedSummary != null && cachedSummary.isFresh(System.nanoTime())) {
+            return cachedSummary;
         }
         long nowNanos = System.nanoTime();
-        StateSummary fresh = StateSummary.of(log.read(LockStateMachine::snapshot), nowNanos);
-        if (known != null && fresh.appliedIndex() < known.appliedIndex()) {
+        StateSummary newSummary = StateSummary.of(log.read(LockStateMachine::snapshot), nowNanos);
+        if (cachedSummary != null && newSummary.appliedIndex() < cachedSummary.appliedIndex()) {
             // The state is empty while a snapshot from the leader is loaded.
-            return known;
+            return cachedSummary;
         }
-        lastSummary = fresh;
-        return fresh;
+        lastSummary = newSummary;
+        return newSummary;
     }
 
     private record StateSummary(
@@ -216,8 +219,8 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
             int sessions,
             int holds,
             int waiters,
-            long takenNanos,
-            long tookNanos) {
+            long startNanos,
+            long durationNanos) {
         private static final int REUSE_FACTOR = 10;
 
         static StateSummary of(Snapshot state, long nowNanos) {
@@ -232,13 +235,13 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
         }
 
         boolean isFresh(long nowNanos) {
-            return nowNanos - takenNanos < REUSE_FACTOR * tookNanos;
+            return nowNanos - startNanos < REUSE_FACTOR * durationNanos;
         }
     }
 
     @Override
     public void close() {
-        digests.shutdownNow();
-        members.shutdownNow();
+        statusExecutor.shutdownNow();
+        membersExecutor.shutdownNow();
     }
 }

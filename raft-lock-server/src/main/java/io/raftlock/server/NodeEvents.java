@@ -19,7 +19,7 @@ final class NodeEvents implements LogListener {
     private final LogListener service;
     private final LogListener history;
     private final ServerMetrics metrics;
-    private boolean leading;
+    private boolean isLeading;
 
     NodeEvents(LogListener service, LogListener history, ServerMetrics metrics) {
         this.service = service;
@@ -34,7 +34,7 @@ final class NodeEvents implements LogListener {
 
     @Override
     public void leaderStarted(long term, Snapshot state) {
-        leading = true;
+        isLeading = true;
         service.leaderStarted(term, state);
         history.leaderStarted(term, state);
         LOG.info(
@@ -60,8 +60,8 @@ final class NodeEvents implements LogListener {
     public void leaderStopped() {
         history.leaderStopped();
         service.leaderStopped();
-        if (leading) {
-            leading = false;
+        if (isLeading) {
+            isLeading = false;
             LOG.info("leads no more");
         }
     }
@@ -75,7 +75,7 @@ final class NodeEvents implements LogListener {
     @Override
     public void applied(long index, Applied applied) {
         service.applied(index, applied);
-        if (leading) {
+        if (isLeading) {
             applied.notices().forEach(NodeEvents::log);
             applied.heldMillis().forEach(metrics::held);
         }
@@ -83,13 +83,13 @@ final class NodeEvents implements LogListener {
 
     private static void log(Notice notice) {
         if (notice instanceof Notice.SessionStarted started) {
-            LOG.info("session {} opened by {}", started.session(), text(started.client()));
+            LOG.info("session {} opened by {}", started.session(), describe(started.client()));
         } else if (notice instanceof Notice.SessionEnded ended) {
             LOG.info("session {} ended: {}", ended.session(), ended.reason());
         }
     }
 
-    private static String text(ClientMetadata client) {
+    private static String describe(ClientMetadata client) {
         return PrintableText.quoted(client.name())
                 + " on "
                 + PrintableText.quoted(client.host())

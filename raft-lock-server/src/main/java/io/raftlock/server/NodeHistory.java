@@ -27,11 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Connects the history to the node. Lost holds are logged and counted even if the history is
- * disabled. The apply thread calls it as observer and listener.
+ * Connects the {@link LockHistory} to the node. Lost holds are logged and counted even if the
+ * history is disabled. The methods of {@link HoldObserver} and {@link LogListener} run on the apply
+ * thread.
  */
 final class NodeHistory implements HoldObserver, LogListener, HistorySource, AutoCloseable {
-    /** An upper bound on the store's growth between two checks of disk space. */
+    /** An upper bound on the history's growth on disk between two checks of disk space. */
     private static final long DISK_MARGIN_BYTES = 64 << 20;
 
     private final ServerMetrics metrics;
@@ -125,7 +126,10 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
         observer.failed(name);
     }
 
-    /** Only the leader reports a loss, so that a node which replays its log does not repeat it. */
+    /**
+     * Records the end of a hold. Only the leader logs and counts lost holds, so that replaying the
+     * log does not report them again.
+     */
     @Override
     public void ended(HoldRecord hold) {
         observer.ended(hold);

@@ -24,7 +24,7 @@ final class NodePages implements AdminPages {
     /**
      * Creates the pages.
      *
-     * @param exposure see {@link Exposure#of}
+     * @param exposure describes any missing TLS or authentication; see {@link Exposure#of}
      */
     NodePages(
             String nodeId,
@@ -50,15 +50,15 @@ final class NodePages implements AdminPages {
     public Health health() {
         Leadership leadership = log.leadership();
         if (leadership.leading()) {
-            return serving(nodeId + " leads in term " + leadership.term());
+            return servingHealth(nodeId + " leads in term " + leadership.term());
         }
         if (!leadership.isServing(nodeId)) {
             return new Health(false, nodeId + " knows no leader: state " + leadership.role());
         }
-        return serving(nodeId + " follows " + leadership.leaderId());
+        return servingHealth(nodeId + " follows " + leadership.leaderId());
     }
 
-    private Health serving(String text) {
+    private Health servingHealth(String text) {
         DiskSpace space = disk.get();
         StringBuilder line = new StringBuilder(text);
         if (LogQueue.SHARED.isDropping()) {
@@ -73,7 +73,7 @@ final class NodePages implements AdminPages {
         for (String warning : cluster.get().warnings()) {
             line.append("; degraded: ").append(warning);
         }
-        exposure.get().ifPresent(each -> line.append("; insecure: ").append(each));
+        exposure.get().ifPresent(description -> line.append("; insecure: ").append(description));
         return new Health(true, line.toString());
     }
 }

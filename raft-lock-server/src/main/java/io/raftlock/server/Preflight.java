@@ -57,7 +57,7 @@ public final class Preflight {
         Engine.prepareStorage(config.dataDir());
     }
 
-    private static void checkResources(NodeConfig nodeConfig, boolean needsPorts) {
+    private static void checkResources(NodeConfig nodeConfig, boolean requiresFreePorts) {
         ServerConfig config = nodeConfig.server();
         Map<String, HostPort> addresses = new LinkedHashMap<>();
         addresses.put("raft-address", config.raftAddress());
@@ -68,12 +68,12 @@ public final class Preflight {
                 .redis()
                 .address()
                 .ifPresent(address -> addresses.put(RedisConfig.ADDRESS, address));
-        addresses.forEach((key, address) -> tryListening(key, address, needsPorts));
+        addresses.forEach((key, address) -> tryListening(key, address, requiresFreePorts));
         requireUsable(config.dataDir());
         config.tls().ifPresent(tls -> NodeTls.check(tls, nodeConfig.requiresExtendedKeyUsage()));
     }
 
-    private static void tryListening(String key, HostPort address, boolean needsPort) {
+    private static void tryListening(String key, HostPort address, boolean requiresFreePort) {
         InetSocketAddress resolved = address.resolve();
         if (resolved.isUnresolved()) {
             throw new ConfigException(
@@ -82,10 +82,11 @@ public final class Preflight {
                             .formatted(address.host()));
         }
         try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(needsPort ? resolved : new InetSocketAddress(resolved.getAddress(), 0));
+            socket.bind(
+                    requiresFreePort ? resolved : new InetSocketAddress(resolved.getAddress(), 0));
         } catch (IOException cannotListen) {
             String advice =
-                    needsPort
+                    requiresFreePort
                             ? "stop the process that uses the port, or set another address"
                             : "set an address of this machine";
             throw new ConfigException(
@@ -96,7 +97,7 @@ public final class Preflight {
     }
 
     private static void requireUsable(Path dataDir) {
-        // The engine takes paths as text.
+        // The engine takes paths as strings, and U+FFFD marks bytes that could not be decoded.
         if (dataDir.toString().indexOf('\uFFFD') >= 0) {
             throw new ConfigException(
                     "data-dir",
@@ -109,13 +110,14 @@ public final class Preflight {
                     "%s is a link to a directory that does not exist: mount or create it"
                             .formatted(dataDir));
         }
-        Path existing = Disks.nearestExisting(dataDir);
-        if (!Files.isDirectory(existing)) {
+        Path nearestExistingPath = Disks.nearestExisting(dataDir);
+        if (!Files.isDirectory(nearestExistingPath)) {
             throw new ConfigException(
-                    "data-dir", "%s is a file, expected a directory".formatted(existing));
+                    "data-dir",
+                    "%s is a file, expected a directory".formatted(nearestExistingPath));
         }
         try {
-            Disks.tryWriting(existing);
+            Disks.tryWriting(nearestExistingPath);
             Optional<Path> inaccessible = DataFiles.findInaccessible(dataDir);
             if (inaccessible.isPresent()) {
                 throw new ConfigException(
@@ -127,7 +129,7 @@ public final class Preflight {
                                         dataDir));
             }
         } catch (IOException failure) {
-            throw new ConfigException("data-dir", explain(existing, failure));
+            throw new ConfigException("data-dir", explain(nearestExistingPath, failure));
         }
     }
 

@@ -44,13 +44,13 @@ import java.util.stream.Stream;
  * <p>The Raft engine installs a handler for SIGUSR2, the signal with which the JVM samples threads.
  * To use Flight Recorder in a process that starts a node through this class, set the environment
  * variable {@code _JAVA_SR_SIGNUM=40} on Linux, as the launcher does. Nodes started through {@code
- * raft-lock-embedded} do not need it.
+ * raft-lock-embedded} do not need this variable.
  */
 public final class RaftLockServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLockServer.class);
 
     /** The Raft log's share of the ten-second shutdown budget. */
-    private static final Duration LOG_STOP_LIMIT = Duration.ofSeconds(4);
+    private static final Duration LOG_STOP_TIMEOUT = Duration.ofSeconds(4);
 
     private final ServerConfig config;
     private final NodeConfig nodeConfig;
@@ -67,13 +67,13 @@ public final class RaftLockServer implements AutoCloseable {
     private final AdminPages pages;
     private final Exposure exposure;
     private final AdminListener admin = new AdminListener();
-    private final AtomicBoolean closing = new AtomicBoolean();
+    private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable ActivityRecorder activity;
     private volatile @Nullable ApiListener api;
     private volatile @Nullable RedisListener redis;
 
-    private RaftLockServer(NodeConfig nodeConfig, long stateLimitBytes, FatalHandler fatal) {
+    private RaftLockServer(NodeConfig nodeConfig, long stateLimitBytes, FatalHandler fatalHandler) {
         config = nodeConfig.server();
         this.nodeConfig = nodeConfig;
         this.stateLimitBytes = stateLimitBytes;
@@ -81,8 +81,8 @@ public final class RaftLockServer implements AutoCloseable {
         listener =
                 new ClientListener(
                         config.limits().connections(), tls == null ? null : tls.clientPort());
-        tickLoop = new TickLoop(failure -> fatal.fatal("the tick thread failed", failure));
-        group = new RaftGroup(GroupSetup.settings(nodeConfig, tls), fatal);
+        tickLoop = new TickLoop(failure -> fatalHandler.fatal("the tick thread failed", failure));
+        group = new RaftGroup(GroupSetup.settings(nodeConfig, tls), fatalHandler);
         group.holdFormat(nodeConfig.formatLimit());
         group.liftTokensAbove(() -> FirstState.tokensBefore(Instant.now()));
         backups =
@@ -122,54 +122,57 @@ public final class RaftLockServer implements AutoCloseable {
 
     private static AdminPages withCertificates(
             AdminPages pages, ServerMetrics metrics, NodeTls tls) {
-        CertificatePages all = new CertificatePages(pages, tls);
-        metrics.register(all);
-        return all;
+        CertificatePages certificatePages = new CertificatePages(pages, tls);
+        metrics.register(certificatePages);
+        return certificatePages;
     }
 
     /**
-     * Starts a node. When this returns, it has joined its cluster or is still trying to.
+     * Starts a node. When this method returns, the node has joined its cluster or is still trying
+     * to.
      *
-     * @param fatal notified when the node has a fatal error and must stop
+     * @param fatalHandler notified when the node has a fatal error and must stop
      * @throws NodeStartException if the node cannot start; none of its threads is left running
      */
-    public static RaftLockServer start(NodeConfig config, FatalHandler fatal)
+    public static RaftLockServer start(NodeConfig config, FatalHandler fatalHandler)
             throws NodeStartException {
-        return start(config, StateLimit.ofOwnHeap(), fatal);
+        return start(config, StateLimit.ofOwnHeap(), fatalHandler);
     }
 
     /** Like {@link #start(NodeConfig, FatalHandler)}, with the defaults for all other settings. */
-    public static RaftLockServer start(ServerConfig config, FatalHandler fatal)
+    public static RaftLockServer start(ServerConfig config, FatalHandler fatalHandler)
             throws NodeStartException {
-        return start(NodeConfig.of(config), fatal);
+        return start(NodeConfig.of(config), fatalHandler);
     }
 
     /**
      * Like {@link #start(NodeConfig, FatalHandler)}, for a node that shares its heap with an
      * application.
      */
-    public static RaftLockServer startEmbedded(NodeConfig config, FatalHandler fatal)
+    public static RaftLockServer startEmbedded(NodeConfig config, FatalHandler fatalHandler)
             throws NodeStartException {
-        return start(config, StateLimit.ofSharedHeap(), fatal);
+        return start(config, StateLimit.ofSharedHeap(), fatalHandler);
     }
 
     private static RaftLockServer start(
-            NodeConfig config, long defaultStateBytes, FatalHandler fatal)
+            NodeConfig config, long defaultStateBytes, FatalHandler fatalHandler)
             throws NodeStartException {
-        RaftLockServer server = create(config, config.stateBytesOr(defaultStateBytes), fatal);
+        RaftLockServer server =
+                create(config, config.stateBytesOr(defaultStateBytes), fatalHandler);
         try {
             server.start();
         } catch (NodeStartException failure) {
-            server.closeWithoutLog();
+            server.closeAllExceptLog();
             throw failure;
         }
         return server;
     }
 
     private static RaftLockServer create(
-            NodeConfig config, long stateLimitBytes, FatalHandler fatal) throws NodeStartException {
+            NodeConfig config, long stateLimitBytes, FatalHandler fatalHandler)
+            throws NodeStartException {
         try {
-            return new RaftLockServer(config, stateLimitBytes, fatal);
+            return new RaftLockServer(config, stateLimitBytes, fatalHandler);
         } catch (ConfigException invalid) {
             throw new NodeStartException(String.valueOf(invalid.getMessage()), invalid);
         }
@@ -196,7 +199,7 @@ public final class RaftLockServer implements AutoCloseable {
         frontEnd.serveHistory(history);
         tickLoop.start(service::turn);
         // Open before starting the log, so that the node can report its status while it waits for
-        // the others to bootstrap.
+        // the other members to bootstrap.
         listener.open(frontEnd);
         exposure.warn();
         group.watchService(
@@ -233,7 +236,7 @@ public final class RaftLockServer implements AutoCloseable {
     private void bindClients() throws NodeStartException {
         HostPort address = config.clientAddress();
         try {
-            listener.bind(resolved("client-address", address));
+            listener.bind(resolve("client-address", address));
         } catch (IOException failure) {
             throw cannotListen("client-address", address, failure);
         }
@@ -242,9 +245,7 @@ public final class RaftLockServer implements AutoCloseable {
     private void openAdmin(HostPort address) throws NodeStartException {
         try {
             admin.open(
-                    resolved("admin-address", address),
-                    pages,
-                    tls == null ? null : tls.adminPort());
+                    resolve("admin-address", address), pages, tls == null ? null : tls.adminPort());
         } catch (IOException failure) {
             throw cannotListen("admin-address", address, failure);
         }
@@ -254,7 +255,7 @@ public final class RaftLockServer implements AutoCloseable {
         activity = metrics.recordActivity(group.metrics());
         api = new ApiListener(config, new NodeForApi(gatewayNode(), group, activity), tls);
         try {
-            api.open(resolved("api-address", address));
+            api.open(resolve("api-address", address));
         } catch (IOException failure) {
             throw cannotListen("api-address", address, failure);
         }
@@ -264,7 +265,7 @@ public final class RaftLockServer implements AutoCloseable {
         redis = new RedisListener(nodeConfig, gatewayNode(), tls);
         metrics.register(redis.metrics());
         try {
-            redis.open(resolved(RedisConfig.ADDRESS, address));
+            redis.open(resolve(RedisConfig.ADDRESS, address));
         } catch (IOException failure) {
             throw cannotListen(RedisConfig.ADDRESS, address, failure);
         }
@@ -274,7 +275,7 @@ public final class RaftLockServer implements AutoCloseable {
         return new NodeForGateways(group, description, listener);
     }
 
-    private static InetSocketAddress resolved(String key, HostPort address)
+    private static InetSocketAddress resolve(String key, HostPort address)
             throws NodeStartException {
         InetSocketAddress resolved = address.resolve();
         if (resolved.isUnresolved()) {
@@ -309,7 +310,7 @@ public final class RaftLockServer implements AutoCloseable {
                     if (redis != null) {
                         redis.drainAndClose();
                     }
-                    group.stop(LOG_STOP_LIMIT);
+                    group.stop(LOG_STOP_TIMEOUT);
                 });
     }
 
@@ -327,10 +328,10 @@ public final class RaftLockServer implements AutoCloseable {
     }
 
     private void stop(Runnable stopLog) {
-        if (closing.compareAndSet(false, true)) {
+        if (isClosing.compareAndSet(false, true)) {
             LOG.info("node {} is stopping", config.nodeId());
             stopLog.run();
-            closeWithoutLog();
+            closeAllExceptLog();
             LOG.info("node {} has stopped", config.nodeId());
             stopped.countDown();
         } else {
@@ -347,7 +348,7 @@ public final class RaftLockServer implements AutoCloseable {
         }
     }
 
-    private void closeWithoutLog() {
+    private void closeAllExceptLog() {
         closeGateways();
         if (activity != null) {
             activity.close();

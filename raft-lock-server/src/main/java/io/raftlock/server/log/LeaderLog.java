@@ -10,9 +10,9 @@ import java.util.function.Function;
 public interface LeaderLog {
 
     /**
-     * Proposes a command, to be appended in that term or not at all. Returns at once. The verdict
-     * is delivered exactly once, on the apply thread or a thread of the engine, which must not be
-     * blocked.
+     * Proposes a command, to be appended in the given term or not at all. Returns at once. The
+     * verdict is delivered exactly once, on the apply thread or a thread of the engine, which must
+     * not be blocked.
      */
     void propose(long term, Command command, Consumer<Verdict> verdict);
 
@@ -22,7 +22,7 @@ public interface LeaderLog {
      * True means that no other node had been leader in a later term at the time of the call, and
      * that everything committed by then has been applied here.
      */
-    void confirmLeadership(Consumer<Boolean> confirmed);
+    void confirmLeadership(Consumer<Boolean> callback);
 
     /**
      * Returns the newest format of entries and snapshots that all members can read, or 0 until all
@@ -31,13 +31,16 @@ public interface LeaderLog {
     int formatOfAll();
 
     /**
-     * Like {@link #formatOfAll}, but capped at the lowest format at which a member holds the
-     * cluster.
+     * Like {@link #formatOfAll}, but capped at the lowest {@code hold-format} setting of any
+     * member. The leader raises the format this far without a {@code finalize-upgrade}.
      */
     default int unheldFormatOfAll() {
         return formatOfAll();
     }
 
-    /** Reads the state between two entries. No entry is applied meanwhile, so keep it short. */
+    /**
+     * Reads the state between two entries. No entry is applied meanwhile, so the reader must be
+     * quick.
+     */
     <T> T read(Function<LockStateMachine, T> reader);
 }

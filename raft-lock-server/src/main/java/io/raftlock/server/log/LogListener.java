@@ -5,12 +5,12 @@ import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.Snapshot;
 
 /**
- * Receives log events in order on the apply thread, which it must not block. Events are ignored by
- * default.
+ * Receives log events in order on the apply thread. Implementations must not block. Events are
+ * ignored by default.
  */
 public interface LogListener {
 
-    /** Called before the first entry of a term that this node applies. */
+    /** Called before this node applies its first entry of the given term. */
     default void termBegan(long term) {}
 
     /**

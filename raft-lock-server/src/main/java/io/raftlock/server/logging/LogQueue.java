@@ -11,15 +11,15 @@ import java.util.function.LongConsumer;
 
 /**
  * Writes log lines on a thread of its own, and drops and counts those that the output cannot take.
- * Logback's asynchronous appender does not count, and an embedded node has no Logback. For use by
- * any thread.
+ * Logback's asynchronous appender does not count dropped lines, and an embedded node has no
+ * Logback. For use by any thread.
  */
 public final class LogQueue {
     /** The queue of all nodes in this process. */
     public static final LogQueue SHARED = new LogQueue(16_384, LogQueue::warnOfDropped);
 
-    private static final String AUDIT = "io.raftlock.audit";
-    private static final long FLUSH_MILLIS = 500;
+    private static final String AUDIT_LOGGER = "io.raftlock.audit";
+    private static final long FLUSH_TIMEOUT_MILLIS = 500;
     private static final long IDLE_SECONDS = 5;
 
     private final int capacity;
@@ -32,8 +32,8 @@ public final class LogQueue {
                     TimeUnit.SECONDS,
                     new LinkedBlockingQueue<>(),
                     LogQueue::daemon);
-    private final AtomicLong dropped = new AtomicLong();
-    private final AtomicLong unreported = new AtomicLong();
+    private final AtomicLong droppedLines = new AtomicLong();
+    private final AtomicLong unreportedDrops = new AtomicLong();
 
     LogQueue(int capacity, LongConsumer reportDropped) {
         this.capacity = capacity;
@@ -60,31 +60,31 @@ public final class LogQueue {
      *
      * @param isWarning whether the level is WARN or ERROR
      */
-    public void submit(String logger, boolean isWarning, Runnable write) {
-        int limit = isWarning || logger.equals(AUDIT) ? capacity : capacity - capacity / 4;
+    public void submit(String logger, boolean isWarning, Runnable writeLine) {
+        int limit = isWarning || logger.equals(AUDIT_LOGGER) ? capacity : capacity - capacity / 4;
         if (writer.getQueue().size() < limit) {
-            writer.execute(() -> write(write));
+            writer.execute(() -> write(writeLine));
         } else {
-            dropped.incrementAndGet();
-            unreported.incrementAndGet();
+            droppedLines.incrementAndGet();
+            unreportedDrops.incrementAndGet();
         }
     }
 
-    private void write(Runnable line) {
-        line.run();
+    private void write(Runnable writeLine) {
+        writeLine.run();
         if (isDropping() && writer.getQueue().size() < capacity / 2) {
-            reportDropped.accept(unreported.getAndSet(0));
+            reportDropped.accept(unreportedDrops.getAndSet(0));
         }
     }
 
     /** Returns how many lines have been dropped since startup. */
     public long dropped() {
-        return dropped.get();
+        return droppedLines.get();
     }
 
     /** Whether lines were dropped, and the output has not caught up since. */
     public boolean isDropping() {
-        return unreported.get() > 0;
+        return unreportedDrops.get() > 0;
     }
 
     /** Waits for the queued lines, but only briefly: blocked output must not prevent an exit. */
@@ -92,7 +92,7 @@ public final class LogQueue {
         CountDownLatch written = new CountDownLatch(1);
         writer.execute(written::countDown);
         try {
-            boolean unused = written.await(FLUSH_MILLIS, TimeUnit.MILLISECONDS);
+            boolean unused = written.await(FLUSH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

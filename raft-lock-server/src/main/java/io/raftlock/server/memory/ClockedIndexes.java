@@ -9,10 +9,10 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
- * Assigns the indexes of an in-memory log so that its tokens are above those of earlier clusters
- * and below those of later ones. Indexes start from the wall clock, like the tokens of a restored
- * cluster, and are throttled so that they never overtake it, as a log without a disk could. Owned
- * by the log's thread.
+ * Assigns the indexes of an in-memory log so that its fencing tokens, which are derived from the
+ * indexes, are above those of earlier clusters and below those of later ones. Indexes start from
+ * the wall clock, like the tokens of a restored cluster. A log without a disk is fast enough to
+ * overtake the clock, so the indexes are throttled. Owned by the log's thread.
  */
 final class ClockedIndexes implements LongUnaryOperator {
     /** The clock time that one index represents, rounded up. */
@@ -36,7 +36,10 @@ final class ClockedIndexes implements LongUnaryOperator {
         nextDueNanos = nanoClock.getAsLong() + 2 * NANOS_PER_ENTRY;
     }
 
-    /** Returns the index of the next entry, once the clock has passed all its tokens. */
+    /**
+     * Returns the index of the next entry, after waiting until the clock is ahead of every token
+     * that the entry can issue.
+     */
     @Override
     public long applyAsLong(long lastIndex) {
         while (nanoClock.getAsLong() - nextDueNanos < 0) {

@@ -20,9 +20,9 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Serves one client through a failover, on a state of its own and without sockets. A follower runs
- * none of that code, and linking it after a real election would take as long as the election. Owned
- * by the calling thread.
+ * Warms up the leader's code by serving one client through a simulated failover, with a separate
+ * state machine and no sockets. A follower runs none of the leader's code, and linking it after a
+ * real election would take as long as the election. Owned by the calling thread.
  */
 public final class LeaderWarmUp {
     private static final String ADDRESS = "warm-up:1";
@@ -51,7 +51,7 @@ public final class LeaderWarmUp {
     /**
      * Runs the warm-up, and leaves no thread behind.
      *
-     * @throws Exception if a request does not get the usual answer
+     * @throws Exception if a request does not get the expected response
      */
     public static void run() throws Exception {
         try (InMemoryConnection connection = new InMemoryConnection()) {
@@ -85,7 +85,7 @@ public final class LeaderWarmUp {
                 session, number, number - 1, true, new LockRequest(LOCK, number, 0, ""));
     }
 
-    private <T extends Response> T call(Request request, Class<T> expected) {
+    private <T extends Response> T call(Request request, Class<T> responseType) {
         step();
         connection.send(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, ++callId, request, 0, 0));
         for (int i = 0; i < MAX_STEPS; i++) {
@@ -94,7 +94,7 @@ public final class LeaderWarmUp {
                     frame != null;
                     frame = connection.poll()) {
                 if (frame.callId() == callId) {
-                    return expected.cast(frame.response());
+                    return responseType.cast(frame.response());
                 }
             }
         }

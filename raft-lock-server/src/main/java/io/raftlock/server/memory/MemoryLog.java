@@ -37,7 +37,7 @@ public final class MemoryLog implements ReplicatedLog {
     private final LongSupplier nanoClock;
     private final String address;
     private final LongUnaryOperator nextIndex;
-    private final Queue<Proposal> waiting = new ArrayDeque<>();
+    private final Queue<Proposal> pendingProposals = new ArrayDeque<>();
 
     /** Guarded by its own monitor. */
     private final LockStateMachine state =
@@ -45,9 +45,9 @@ public final class MemoryLog implements ReplicatedLog {
 
     private volatile Leadership leadership = new Leadership("FOLLOWER", 0, false, "");
     private LogListener listener = new LogListener() {};
-    private LongSupplier stamps = () -> 0;
+    private LongSupplier clusterClock = () -> 0;
     private Duration delay = Duration.ZERO;
-    private boolean losesNextAnswer;
+    private boolean shouldLoseNextAnswer;
 
     /**
      * Creates a log with consecutive indexes.
@@ -75,11 +75,11 @@ public final class MemoryLog implements ReplicatedLog {
     /**
      * Sets the listener and the clock. Must be called before any other method.
      *
-     * @param stamps the cluster clock in milliseconds
+     * @param clusterClock the cluster clock in milliseconds
      */
-    public void start(LogListener listener, LongSupplier stamps) {
+    public void start(LogListener listener, LongSupplier clusterClock) {
         this.listener = listener;
-        this.stamps = stamps;
+        this.clusterClock = clusterClock;
     }
 
     // -- the log's thread
@@ -88,7 +88,7 @@ public final class MemoryLog implements ReplicatedLog {
     public void lead() {
         follow();
         delay = Duration.ZERO;
-        losesNextAnswer = false;
+        shouldLoseNextAnswer = false;
         leadership = new Leadership("LEADER", leadership.term() + 1, true, MEMBER);
         listener.leaderStarted(leadership.term(), read(LockStateMachine::snapshot));
         listener.leaderReady();
@@ -101,7 +101,8 @@ public final class MemoryLog implements ReplicatedLog {
     }
 
     /**
-     * Ends a session as if its client had been silent for too long. Returns whether it was open.
+     * Ends a session as if its client had been silent for too long. Returns whether the session was
+     * open.
      */
     public boolean expire(SessionId session) {
         Optional<Long> last = read(state -> state.lastCommand(session));
@@ -110,36 +111,36 @@ public final class MemoryLog implements ReplicatedLog {
     }
 
     /** Delays each subsequent client command by the given duration. */
-    void delay(Duration by) {
-        delay = by;
+    void delay(Duration duration) {
+        delay = duration;
     }
 
     /** Makes the next client command take effect without the client learning its outcome. */
     void loseNextAnswer() {
-        losesNextAnswer = true;
+        shouldLoseNextAnswer = true;
     }
 
     /**
      * Applies the proposals that are due. Returns the delay until the next call, in nanoseconds.
      */
     long turn(long nowNanos) {
-        Proposal next = waiting.peek();
+        Proposal next = pendingProposals.peek();
         while (next != null && next.dueNanos - nowNanos <= 0) {
-            waiting.remove();
-            settle(next);
-            next = waiting.peek();
+            pendingProposals.remove();
+            applyProposal(next);
+            next = pendingProposals.peek();
         }
         return next == null ? Long.MAX_VALUE : next.dueNanos - nowNanos;
     }
 
-    private void settle(Proposal proposal) {
+    private void applyProposal(Proposal proposal) {
         if (!isLeading() || proposal.term != leadership.term()) {
             proposal.verdict.accept(new Verdict.NotLeader());
             return;
         }
         Applied applied = applyToState(proposal.command);
-        if (losesNextAnswer && proposal.command instanceof Command.Numbered) {
-            losesNextAnswer = false;
+        if (shouldLoseNextAnswer && proposal.command instanceof Command.Numbered) {
+            shouldLoseNextAnswer = false;
             proposal.verdict.accept(new Verdict.Unknown("the node stopped"));
             follow();
         } else {
@@ -156,7 +157,7 @@ public final class MemoryLog implements ReplicatedLog {
     }
 
     private Applied applyToState(Command command) {
-        Entry entry = new Entry(stamps.getAsLong(), List.of(command));
+        Entry entry = new Entry(clusterClock.getAsLong(), List.of(command));
         synchronized (state) {
             return state.apply(nextIndex.applyAsLong(state.appliedIndex()), entry);
         }
@@ -175,7 +176,8 @@ public final class MemoryLog implements ReplicatedLog {
                 () -> {
                     long delayNanos = command instanceof Command.Numbered ? delay.toNanos() : 0;
                     long nowNanos = nanoClock.getAsLong();
-                    waiting.add(new Proposal(term, command, verdict, nowNanos + delayNanos));
+                    pendingProposals.add(
+                            new Proposal(term, command, verdict, nowNanos + delayNanos));
                     turn(nowNanos);
                 });
     }
@@ -196,8 +198,8 @@ public final class MemoryLog implements ReplicatedLog {
     }
 
     @Override
-    public void confirmLeadership(Consumer<Boolean> confirmed) {
-        thread.execute(() -> confirmed.accept(isLeading()));
+    public void confirmLeadership(Consumer<Boolean> callback) {
+        thread.execute(() -> callback.accept(isLeading()));
     }
 
     @Override

@@ -28,16 +28,16 @@ import java.util.concurrent.TimeUnit;
  * <p>The {@link TickLoop} thread owns everything except the connections. Each method blocks until
  * its change has taken effect.
  *
- * <p>It has no dependencies beyond the client's, so that it can run inside any program.
+ * <p>This class has no dependencies beyond the client's, so that it can run inside any program.
  */
 public final class MemoryNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryNode.class);
     private static final int FIRST_PORT = 15_000;
     private static final int AFTER_LAST_PORT = 32_000;
-    private static final int TRIES = 100;
+    private static final int MAX_BIND_ATTEMPTS = 100;
     private static final int MAX_CONNECTIONS = 10_000;
-    private static final long CALL_SECONDS = 10;
-    private static final int MAX_EXPIRING = 512;
+    private static final long CALL_TIMEOUT_SECONDS = 10;
+    private static final int EXPIRY_BATCH_SIZE = 512;
 
     private final ClientListener listener = new ClientListener(MAX_CONNECTIONS, null);
     private final NodeClock clock = new NodeClock(System::nanoTime);
@@ -66,18 +66,18 @@ public final class MemoryNode implements AutoCloseable {
 
     private static int bind(ClientListener listener) throws IOException {
         InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-        IOException last = new IOException("no port tried");
-        for (int i = 0; i < TRIES; i++) {
+        IOException lastFailure = new IOException("no port tried");
+        for (int i = 0; i < MAX_BIND_ATTEMPTS; i++) {
             int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, AFTER_LAST_PORT);
             try {
                 listener.bind(new InetSocketAddress(loopback, port));
                 return port;
             } catch (IOException inUse) {
-                last = inUse;
+                lastFailure = inUse;
             }
         }
         listener.close();
-        throw last;
+        throw lastFailure;
     }
 
     /** Returns where clients reach the node, as {@code host:port}. */
@@ -104,8 +104,8 @@ public final class MemoryNode implements AutoCloseable {
     }
 
     /** Delays each client command by the given duration, until the next restart. */
-    public void delay(Duration by) {
-        run(() -> log.delay(by));
+    public void delay(Duration duration) {
+        run(() -> log.delay(duration));
     }
 
     /** Makes the node stop after applying the next client command, but before responding. */
@@ -116,7 +116,7 @@ public final class MemoryNode implements AutoCloseable {
     /**
      * Ends a session as if its client had been silent for too long.
      *
-     * @return whether it was open
+     * @return whether the session was open
      */
     public boolean endSession(SessionId session) {
         return await(CompletableFuture.supplyAsync(() -> log.expire(session), loop));
@@ -144,7 +144,7 @@ public final class MemoryNode implements AutoCloseable {
     }
 
     private List<Command.ExpireHold> overdueHolds(long clockMillis) {
-        return log.read(state -> state.overdueHolds(clockMillis, MAX_EXPIRING));
+        return log.read(state -> state.overdueHolds(clockMillis, EXPIRY_BATCH_SIZE));
     }
 
     /** Stops the node and frees its port. */
@@ -159,6 +159,6 @@ public final class MemoryNode implements AutoCloseable {
     }
 
     private static <T> T await(CompletableFuture<T> change) {
-        return change.orTimeout(CALL_SECONDS, TimeUnit.SECONDS).join();
+        return change.orTimeout(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 }

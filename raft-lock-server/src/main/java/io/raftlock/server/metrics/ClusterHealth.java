@@ -42,7 +42,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
     }
 
     public int voters() {
-        return (int) voting().count();
+        return (int) votingMembers().count();
     }
 
     /**
@@ -55,13 +55,16 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
 
     /** Returns how many more voters may fail before the majority is lost. */
     public int failureTolerance() {
-        int working =
-                (int) voting().filter(member -> member.isReachable() && !isBehind(member)).count();
-        return Math.max(0, working - (voters() / 2 + 1));
+        int healthyVoters =
+                (int)
+                        votingMembers()
+                                .filter(member -> member.isReachable() && !isBehind(member))
+                                .count();
+        return Math.max(0, healthyVoters - (voters() / 2 + 1));
     }
 
     /**
-     * Returns the failure tolerance when all members are running and the current change is
+     * Returns the failure tolerance when all members are running and any membership change is
      * complete.
      */
     public int configuredFailureTolerance() {
@@ -79,7 +82,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
      */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        unavailability().ifPresent(why -> warnings.add("cannot grant locks: " + why));
+        unavailability().ifPresent(reason -> warnings.add("cannot grant locks: " + reason));
         if (failureTolerance() < configuredFailureTolerance()) {
             warnings.add(
                     "failure tolerance is %d instead of %d (%s)"
@@ -88,7 +91,9 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
                                     configuredFailureTolerance(),
                                     String.join(
                                             ", ",
-                                            members.stream().flatMap(this::absence).toList())));
+                                            members.stream()
+                                                    .flatMap(this::describeProblem)
+                                                    .toList())));
         }
         warnings.addAll(addressMismatches());
         return warnings;
@@ -107,10 +112,10 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
      * cluster.
      */
     public static boolean hasAddressMismatch(MemberView member) {
-        String recorded = member.member().addresses().client();
+        String recordedAddress = member.member().addresses().client();
         return !member.configuredClient().isEmpty()
-                && !recorded.isEmpty()
-                && !member.configuredClient().equalsIgnoreCase(recorded);
+                && !recordedAddress.isEmpty()
+                && !member.configuredClient().equalsIgnoreCase(recordedAddress);
     }
 
     /** Describes a client address mismatch and how to fix it. */
@@ -127,7 +132,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
         return progress.behind().contains(member.member().addresses().id());
     }
 
-    private Stream<String> absence(MemberView member) {
+    private Stream<String> describeProblem(MemberView member) {
         String id = member.member().addresses().id();
         return switch (state(member)) {
             case AWAITED -> Stream.of(id + " has not joined yet");
@@ -143,7 +148,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
         };
     }
 
-    private Stream<MemberView> voting() {
+    private Stream<MemberView> votingMembers() {
         return members.stream()
                 .filter(
                         member ->

@@ -67,10 +67,10 @@ public final class GroupMetrics {
 
     /** Returns the age of the snapshot, or NaN if there is none. */
     double snapshotAgeSeconds() {
-        long written = snapshotEpochMillis;
-        return written == 0
+        long writtenEpochMillis = snapshotEpochMillis;
+        return writtenEpochMillis == 0
                 ? Double.NaN
-                : (double) Math.max(0, System.currentTimeMillis() - written) / 1e3;
+                : (double) Math.max(0, System.currentTimeMillis() - writtenEpochMillis) / 1e3;
     }
 
     SortedMap<String, Boolean> peers() {

@@ -46,7 +46,10 @@ public final class Histogram {
 
     private final AtomicLongArray counts = new AtomicLongArray(BOUNDS_NANOS.length);
 
-    /** Not a long, which a million holds of three hours would overflow. */
+    /**
+     * The sum of all durations. It is a double, because a million holds of three hours would
+     * overflow a long.
+     */
     private final DoubleAdder sumNanos = new DoubleAdder();
 
     /** Records a duration. A negative duration counts as zero. */
@@ -61,9 +64,9 @@ public final class Histogram {
 
     /** Returns the non-cumulative count of each bucket. */
     long[] counts() {
-        long[] now = new long[counts.length()];
-        Arrays.setAll(now, counts::get);
-        return now;
+        long[] copy = new long[counts.length()];
+        Arrays.setAll(copy, counts::get);
+        return copy;
     }
 
     HistogramDataPointSnapshot snapshot() {
@@ -81,15 +84,15 @@ public final class Histogram {
      */
     static double quantileSeconds(double quantile, long[] counts) {
         double rank = quantile * (double) Arrays.stream(counts).sum();
-        double lower = 0;
+        double lowerBound = 0;
         for (int bucket = 0; bucket < counts.length - 1; bucket++) {
             double count = (double) counts[bucket];
             if (rank <= count) {
-                return lower + (BOUNDS_SECONDS[bucket] - lower) * rank / count;
+                return lowerBound + (BOUNDS_SECONDS[bucket] - lowerBound) * rank / count;
             }
             rank -= count;
-            lower = BOUNDS_SECONDS[bucket];
+            lowerBound = BOUNDS_SECONDS[bucket];
         }
-        return lower;
+        return lowerBound;
     }
 }

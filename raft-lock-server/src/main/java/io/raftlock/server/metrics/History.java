@@ -24,7 +24,7 @@ final class History {
     private final Window holds;
     private final Window commits;
     private final Window syncs;
-    private @Nullable Totals last;
+    private @Nullable Totals lastTotals;
     private long lastNanos;
 
     History(Histogram acquires, Histogram holds, GroupMetrics group) {
@@ -37,9 +37,9 @@ final class History {
     /** Adds a sample. The first has rates of zero, as its totals include the replay of the log. */
     synchronized void sample(
             long timeMillis, long nowNanos, Activity.Counts counts, Totals totals) {
-        Totals before = last == null ? totals : last;
+        Totals previousTotals = lastTotals == null ? totals : lastTotals;
         double seconds = (double) Math.max(1, nowNanos - lastNanos) / 1e9;
-        last = totals;
+        lastTotals = totals;
         lastNanos = nowNanos;
         // The wall clock may have been set back.
         samples.removeIf(sample -> sample.timeMillis() >= timeMillis);
@@ -48,9 +48,9 @@ final class History {
         }
         Activity.Rates rates =
                 new Activity.Rates(
-                        (totals.granted() - before.granted()) / seconds,
-                        (totals.queued() - before.queued()) / seconds,
-                        (totals.refused() - before.refused()) / seconds);
+                        (totals.granted() - previousTotals.granted()) / seconds,
+                        (totals.queued() - previousTotals.queued()) / seconds,
+                        (totals.refused() - previousTotals.refused()) / seconds);
         samples.addLast(
                 new Activity.Sample(
                         timeMillis,
@@ -69,23 +69,24 @@ final class History {
     /** The values that a histogram has recorded since the previous sample. */
     private static final class Window {
         private final Histogram histogram;
-        private long[] seen;
+        private long[] previousCounts;
 
         Window(Histogram histogram) {
             this.histogram = histogram;
-            seen = histogram.counts();
+            previousCounts = histogram.counts();
         }
 
         Activity.@Nullable Latency next() {
-            long[] now = histogram.counts();
-            if (Arrays.equals(now, seen)) {
+            long[] currentCounts = histogram.counts();
+            if (Arrays.equals(currentCounts, previousCounts)) {
                 return null;
             }
-            long[] added = new long[now.length];
-            Arrays.setAll(added, bucket -> now[bucket] - seen[bucket]);
-            seen = now;
+            long[] deltas = new long[currentCounts.length];
+            Arrays.setAll(deltas, bucket -> currentCounts[bucket] - previousCounts[bucket]);
+            previousCounts = currentCounts;
             return new Activity.Latency(
-                    Histogram.quantileSeconds(0.5, added), Histogram.quantileSeconds(0.99, added));
+                    Histogram.quantileSeconds(0.5, deltas),
+                    Histogram.quantileSeconds(0.99, deltas));
         }
     }
 }

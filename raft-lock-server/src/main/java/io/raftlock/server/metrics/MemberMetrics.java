@@ -40,17 +40,17 @@ record MemberMetrics(String name, Supplier<ClusterView> view, Supplier<ClusterHe
                 registry,
                 "raftlock.client.address.mismatches",
                 "Members whose configuration has a client address that differs from the cluster's",
-                now -> now.addressMismatches().size());
+                clusterHealth -> clusterHealth.addressMismatches().size());
         gauge(
                 registry,
                 "raftlock.can.grant",
                 "1 while the cluster can grant locks, as this node sees it",
-                now -> now.unavailability().isEmpty() ? 1 : 0);
+                clusterHealth -> clusterHealth.unavailability().isEmpty() ? 1 : 0);
         gauge(
                 registry,
                 "raftlock.grace.remaining.seconds",
                 "What is left of the grace period after a restore",
-                now -> (double) now.progress().graceLeftMillis() / 1e3);
+                clusterHealth -> (double) clusterHealth.progress().graceLeftMillis() / 1e3);
     }
 
     private void gauge(

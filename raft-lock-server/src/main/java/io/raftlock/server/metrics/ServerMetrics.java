@@ -109,10 +109,10 @@ public final class ServerMetrics implements AutoCloseable {
                 .tag("version", VERSION)
                 .register(registry);
         gauge("raftlock.term", "Current term", log, ReplicatedLog::currentTerm);
-        state("raftlock.applied.index", "Last log index applied", log, s -> s.appliedIndex());
-        state("raftlock.sessions", "Open sessions", log, s -> s.sessionCount());
-        state("raftlock.holds", "Locks held", log, s -> s.holdCount());
-        state("raftlock.waiters", "Waiting acquires", log, s -> s.waiterCount());
+        stateGauge("raftlock.applied.index", "Last log index applied", log, s -> s.appliedIndex());
+        stateGauge("raftlock.sessions", "Open sessions", log, s -> s.sessionCount());
+        stateGauge("raftlock.holds", "Locks held", log, s -> s.holdCount());
+        stateGauge("raftlock.waiters", "Waiting acquires", log, s -> s.waiterCount());
         gauge(
                 "raftlock.disk.free.bytes",
                 "Free space on the disk of the data directory, -1 if unknown",
@@ -139,12 +139,16 @@ public final class ServerMetrics implements AutoCloseable {
     }
 
     private void registerLocks() {
-        state(
+        stateGauge(
                 "raftlock.longest.queue",
                 "Waiters of the most contended lock",
                 log,
                 s -> s.longestQueue());
-        state("raftlock.cached.holds", "Locks that clients have cached", log, s -> s.cachedCount());
+        stateGauge(
+                "raftlock.cached.holds",
+                "Locks that clients have cached",
+                log,
+                s -> s.cachedCount());
         histogram(
                 "raftlock_acquire_seconds",
                 "From the arrival of an acquire to its grant, on the leader",
@@ -185,7 +189,11 @@ public final class ServerMetrics implements AutoCloseable {
                     .tag("kind", kind.name().toLowerCase(Locale.ROOT))
                     .register(registry);
         }
-        state("raftlock.state.bytes", "Estimated heap of the state", log, s -> s.footprintBytes());
+        stateGauge(
+                "raftlock.state.bytes",
+                "Estimated heap of the state",
+                log,
+                s -> s.footprintBytes());
     }
 
     /** Registers the gauge for the state's heap limit. */
@@ -238,7 +246,7 @@ public final class ServerMetrics implements AutoCloseable {
                 "raftlock.elections",
                 "Terms in which this node has known a leader",
                 metrics -> (double) group.elections());
-        collect(() -> reachable(group.peers()));
+        collect(() -> reachabilityGauge(group.peers()));
     }
 
     /** Starts to sample the metrics for the console, until the result is closed. */
@@ -267,7 +275,7 @@ public final class ServerMetrics implements AutoCloseable {
         return counter == null ? 0 : counter.count();
     }
 
-    private static GaugeSnapshot reachable(Map<String, Boolean> peers) {
+    private static GaugeSnapshot reachabilityGauge(Map<String, Boolean> peers) {
         GaugeSnapshot.Builder gauge =
                 GaugeSnapshot.builder()
                         .name("raftlock_peer_reachable")
@@ -297,13 +305,13 @@ public final class ServerMetrics implements AutoCloseable {
     /**
      * Registers the counter of failed TLS handshakes.
      *
-     * @param failed supplies the count since startup
+     * @param failureCount supplies the count since startup
      */
-    public void countHandshakes(LongSupplier failed) {
+    public void countHandshakes(LongSupplier failureCount) {
         functionCounter(
                 "raftlock.tls.handshakes.failed",
                 "TLS handshakes that failed since the start",
-                metrics -> (double) failed.getAsLong());
+                metrics -> (double) failureCount.getAsLong());
     }
 
     private Counter counter(String name, String help, String tag, String value) {
@@ -313,16 +321,22 @@ public final class ServerMetrics implements AutoCloseable {
                 .register(registry);
     }
 
-    private <T> void gauge(String name, String help, T of, ToDoubleFunction<T> value) {
-        Gauge.builder(name, of, value).description(help).strongReference(true).register(registry);
+    private <T> void gauge(String name, String help, T source, ToDoubleFunction<T> value) {
+        Gauge.builder(name, source, value)
+                .description(help)
+                .strongReference(true)
+                .register(registry);
     }
 
-    /** Micrometer references the counted object weakly, so it must be one that lives as long. */
+    /**
+     * Registers a counter whose value is computed from this object. Micrometer references a
+     * counter's source weakly, so the source must live as long as the registry.
+     */
     private void functionCounter(String name, String help, ToDoubleFunction<ServerMetrics> count) {
         FunctionCounter.builder(name, this, count).description(help).register(registry);
     }
 
-    private void state(
+    private void stateGauge(
             String name, String help, ReplicatedLog log, Function<LockStateMachine, Number> value) {
         gauge(name, help, log, node -> node.read(value).doubleValue());
     }
@@ -331,26 +345,30 @@ public final class ServerMetrics implements AutoCloseable {
         return log.isLeading() ? 1 : 0;
     }
 
-    /** Counts the outcomes and notices of an entry. */
+    /**
+     * Counts the outcomes and notices of an entry. A no-op cancel counts as done, and a transaction
+     * that acquires a key counts as a grant.
+     */
     public void applied(Entry entry, Applied applied) {
-        List<Outcome> counted = new ArrayList<>(applied.outcomes());
-        for (int at = 0; at < counted.size(); at++) {
+        List<Outcome> outcomesToCount = new ArrayList<>(applied.outcomes());
+        for (int i = 0; i < outcomesToCount.size(); i++) {
             // A no-op cancel only consumes its request number, as when an HTTP caller collects a
             // grant.
-            if (counted.get(at) instanceof Outcome.Cancelled
-                    && !(entry.commands().get(at).request() instanceof Request.CancelAcquire cancel
+            if (outcomesToCount.get(i) instanceof Outcome.Cancelled
+                    && !(entry.commands().get(i).request() instanceof Request.CancelAcquire cancel
                             && cancel.acquireNumber() != 0)) {
-                counted.set(at, new Outcome.Done());
-            } else if (counted.get(at) instanceof Outcome.Transacted done
+                outcomesToCount.set(i, new Outcome.Done());
+            } else if (outcomesToCount.get(i) instanceof Outcome.Transacted done
                     && done.result().hasTaken()) {
-                counted.set(at, new Outcome.Granted(0, 0));
+                outcomesToCount.set(i, new Outcome.Granted(0, 0));
             }
         }
-        applied(new Applied(counted, applied.notices()));
+        applied(new Applied(outcomesToCount, applied.notices()));
     }
 
     /**
-     * Counts outcomes and notices without reclassifying any. Must be called on the apply thread.
+     * Counts outcomes and notices as they are, whereas {@link #applied(Entry, Applied)} first
+     * reclassifies some outcomes. Must be called on the apply thread.
      */
     public void applied(Applied applied) {
         applied.outcomes().forEach(outcome -> increment(outcomes.get(outcome.kind())));

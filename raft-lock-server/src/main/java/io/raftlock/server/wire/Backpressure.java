@@ -32,12 +32,12 @@ public final class Backpressure extends ChannelInboundHandlerAdapter {
         if (!isWritable && channel.isOpen()) {
             timer =
                     ctx.executor()
-                            .schedule(() -> stalled(channel), STALL_SECONDS, TimeUnit.SECONDS);
+                            .schedule(() -> closeStalled(channel), STALL_SECONDS, TimeUnit.SECONDS);
         }
         ctx.fireChannelWritabilityChanged();
     }
 
-    private void stalled(Channel channel) {
+    private void closeStalled(Channel channel) {
         log.close(channel, "it has not read its responses for %d s".formatted(STALL_SECONDS));
     }
 

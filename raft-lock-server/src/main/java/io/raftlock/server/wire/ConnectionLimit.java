@@ -20,8 +20,8 @@ import java.util.function.Predicate;
  */
 public final class ConnectionLimit {
     /**
-     * The time allowed for a handshake. Without it, callers on one host could evict each other
-     * forever.
+     * The time allowed for a new connection's handshake. Without this allowance, callers on one
+     * host could evict each other forever.
      */
     static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -33,7 +33,7 @@ public final class ConnectionLimit {
     private final Map<Channel, Slot> slots = new HashMap<>();
 
     /** Untrusted connections by host, oldest first. No set is empty. */
-    private final Map<String, Set<Slot>> untrusted = new HashMap<>();
+    private final Map<String, Set<Slot>> untrustedByHost = new HashMap<>();
 
     public ConnectionLimit(int maxConnections, ConnectionLog log) {
         this(maxConnections, log, channel -> true);
@@ -50,22 +50,22 @@ public final class ConnectionLimit {
     /** Counts a new connection until it is closed, or returns false if there is no room for it. */
     public boolean admit(Channel channel, long nowNanos) {
         Slot slot = new Slot(channel, hostOf(channel), nowNanos);
-        Slot evicted = null;
+        Slot victim = null;
         synchronized (this) {
             if (slots.size() == maxConnections || !hasDescriptor.test(channel)) {
-                evicted = victimOf(slot);
-                if (evicted == null) {
+                victim = chooseVictim(slot);
+                if (victim == null) {
                     return false;
                 }
-                forget(evicted.channel());
+                forget(victim.channel());
             }
             slots.put(channel, slot);
-            untrusted.computeIfAbsent(slot.host(), host -> new LinkedHashSet<>()).add(slot);
+            untrustedByHost.computeIfAbsent(slot.host(), host -> new LinkedHashSet<>()).add(slot);
         }
         channel.closeFuture().addListener(closed -> forget(channel));
-        if (evicted != null) {
+        if (victim != null) {
             log.close(
-                    evicted.channel(),
+                    victim.channel(),
                     "all %d connections are in use, and this one is unauthenticated"
                             .formatted(count()));
         }
@@ -88,28 +88,29 @@ public final class ConnectionLimit {
 
     private void removeUntrusted(@Nullable Slot slot) {
         if (slot != null) {
-            untrusted.computeIfPresent(
+            untrustedByHost.computeIfPresent(
                     slot.host(),
-                    (host, all) -> {
-                        all.remove(slot);
-                        return all.isEmpty() ? null : all;
+                    (host, hostSlots) -> {
+                        hostSlots.remove(slot);
+                        return hostSlots.isEmpty() ? null : hostSlots;
                     });
         }
     }
 
-    private @Nullable Slot victimOf(Slot newcomer) {
+    private @Nullable Slot chooseVictim(Slot newcomer) {
         long nowNanos = newcomer.sinceNanos();
         Set<Slot> largestGroup =
-                untrusted.values().stream()
+                untrustedByHost.values().stream()
                         .max(
                                 Comparator.<Set<Slot>>comparingInt(Set::size)
                                         .thenComparingLong(
-                                                all -> nowNanos - oldest(all).sinceNanos()))
+                                                hostSlots ->
+                                                        nowNanos - oldest(hostSlots).sinceNanos()))
                         .orElse(null);
         if (largestGroup == null) {
             return null;
         }
-        int newcomerGroupSize = untrusted.getOrDefault(newcomer.host(), Set.of()).size() + 1;
+        int newcomerGroupSize = untrustedByHost.getOrDefault(newcomer.host(), Set.of()).size() + 1;
         Slot oldest = oldest(largestGroup);
         return largestGroup.size() > newcomerGroupSize
                         || nowNanos - oldest.sinceNanos() >= GRACE_NANOS
@@ -117,8 +118,8 @@ public final class ConnectionLimit {
                 : null;
     }
 
-    private static Slot oldest(Set<Slot> ofHost) {
-        return ofHost.iterator().next();
+    private static Slot oldest(Set<Slot> hostSlots) {
+        return hostSlots.iterator().next();
     }
 
     private static String hostOf(Channel channel) {

@@ -21,7 +21,7 @@ public final class ConnectionLog {
     static final int MAX_LINES = 20;
 
     private final String port;
-    private long minuteBeganNanos = System.nanoTime();
+    private long minuteStartNanos = System.nanoTime();
     private int lines;
 
     /**
@@ -53,7 +53,7 @@ public final class ConnectionLog {
     }
 
     void log(Channel channel, String reason, long nowNanos) {
-        int count = count(nowNanos);
+        int count = countLine(nowNanos);
         if (count <= MAX_LINES) {
             LOG.warn(
                     "{}: closed the connection with {}: {}{}",
@@ -64,9 +64,9 @@ public final class ConnectionLog {
         }
     }
 
-    private synchronized int count(long nowNanos) {
-        if (nowNanos - minuteBeganNanos >= MINUTE_NANOS) {
-            minuteBeganNanos = nowNanos;
+    private synchronized int countLine(long nowNanos) {
+        if (nowNanos - minuteStartNanos >= MINUTE_NANOS) {
+            minuteStartNanos = nowNanos;
             lines = 0;
         }
         return ++lines;

@@ -26,11 +26,16 @@ public final class FileDescriptors {
 
     /** The purpose of a connection, which determines how many descriptors it must leave free. */
     public enum Use {
-        /** Health checks work while clients are turned away. */
+        /**
+         * A monitoring connection. It leaves the fewest descriptors free, so that health checks
+         * work while clients are turned away.
+         */
         MONITORING,
+        /** A connection to the client port. */
         CLIENT,
         /**
-         * HTTP and Redis clients can use another node, while Java clients need room on the leader.
+         * An HTTP or Redis connection. It leaves the most descriptors free, because its client can
+         * use another node, whereas Java clients need room on the leader.
          */
         GATEWAY;
 
@@ -64,18 +69,19 @@ public final class FileDescriptors {
     private static final long RESERVE = 256;
 
     /** Counting takes milliseconds, so one count admits up to this many connections. */
-    private static final long MAX_CREDIT = 1_024;
+    private static final long MAX_SOCKETS_PER_COUNT = 1_024;
 
-    private static final long RECOUNT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long RECOUNT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** The instance that all nodes in this process share. */
     public static final FileDescriptors OF_PROCESS = new FileDescriptors(FileDescriptors::count);
 
     private final Supplier<Count> counter;
-    private Count last = Count.NONE_LEFT;
-    private long countedNanos = System.nanoTime() - RECOUNT_NANOS;
+    private Count lastCount = Count.NONE_LEFT;
+    private long lastCountNanos = System.nanoTime() - RECOUNT_INTERVAL_NANOS;
     private long takenSinceCount;
-    private volatile long warnedNanos = System.nanoTime() - WARNING_NANOS;
+    private volatile long lastWarningNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
 
     FileDescriptors(Supplier<Count> counter) {
         this.counter = counter;
@@ -83,21 +89,22 @@ public final class FileDescriptors {
 
     /** Whether connections were refused within the last minute. */
     public boolean isRefusing() {
-        return System.nanoTime() - warnedNanos < WARNING_NANOS;
+        return System.nanoTime() - lastWarningNanos < WARNING_INTERVAL_NANOS;
     }
 
     synchronized boolean tryTake(Use use, long nowNanos) {
-        if (!hasCredit(use) && (takenSinceCount > 0 || nowNanos - countedNanos >= RECOUNT_NANOS)) {
-            last = counter.get();
-            countedNanos = nowNanos;
+        if (!hasRoomFor(use)
+                && (takenSinceCount > 0 || nowNanos - lastCountNanos >= RECOUNT_INTERVAL_NANOS)) {
+            lastCount = counter.get();
+            lastCountNanos = nowNanos;
             takenSinceCount = 0;
         }
-        if (hasCredit(use)) {
+        if (hasRoomFor(use)) {
             takenSinceCount++;
             return true;
         }
-        if (nowNanos - warnedNanos >= WARNING_NANOS) {
-            warnedNanos = nowNanos;
+        if (nowNanos - lastWarningNanos >= WARNING_INTERVAL_NANOS) {
+            lastWarningNanos = nowNanos;
             LOG.warn(
                     "refuses new connections to keep file descriptors for storage and peers: raise the limit on open files (ulimit -n, LimitNOFILE), or close clients");
         }
@@ -108,9 +115,9 @@ public final class FileDescriptors {
      * Returns whether the last count allows another socket. Only half of the spare descriptors may
      * be used, because other code opens files too.
      */
-    private boolean hasCredit(Use use) {
-        long spare = last.limit - last.open - use.reserve(last.limit);
-        return takenSinceCount < MAX_CREDIT && 2 * takenSinceCount < spare;
+    private boolean hasRoomFor(Use use) {
+        long spare = lastCount.limit - lastCount.open - use.reserve(lastCount.limit);
+        return takenSinceCount < MAX_SOCKETS_PER_COUNT && 2 * takenSinceCount < spare;
     }
 
     /** Counts the open descriptors. Without Linux's /proc, no limit is assumed. */

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 public final class FirstRequestTimeout extends ChannelInboundHandlerAdapter {
     static final long SECONDS = 10;
 
-    private final Runnable arrived;
+    private final Runnable onFirstRequest;
     private @Nullable Future<?> timer;
 
     public FirstRequestTimeout() {
@@ -25,10 +25,10 @@ public final class FirstRequestTimeout extends ChannelInboundHandlerAdapter {
     /**
      * Creates a timeout with a callback.
      *
-     * @param arrived called when the first request arrives
+     * @param onFirstRequest called when the first request arrives
      */
-    public FirstRequestTimeout(Runnable arrived) {
-        this.arrived = arrived;
+    public FirstRequestTimeout(Runnable onFirstRequest) {
+        this.onFirstRequest = onFirstRequest;
     }
 
     @Override
@@ -40,7 +40,7 @@ public final class FirstRequestTimeout extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object request) {
         ctx.pipeline().remove(this);
-        arrived.run();
+        onFirstRequest.run();
         ctx.fireChannelRead(request);
     }
 

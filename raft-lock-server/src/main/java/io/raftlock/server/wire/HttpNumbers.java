@@ -8,11 +8,12 @@ import io.raftlock.protocol.Login;
 import java.util.HexFormat;
 
 /**
- * The request numbers of HTTP callers. All nodes and versions must derive the same ones.
+ * The request numbers of HTTP callers. All nodes and versions must derive the same numbers.
  *
- * <p>A number consists of the caller's id, 30 bits of a hash of the operation, and a spare bit.
- * Without the hash, a caller who reused an id for another lock would receive the grant of the
- * first. The hash also lets any leader recognize an HTTP acquire in the replicated state.
+ * <p>A number consists of the request id that the caller chose, 30 bits of a hash of the operation,
+ * and a low bit that is set only in {@linkplain #spare spare numbers}. Without the hash, a caller
+ * who reused an id for another lock would receive the grant of the first lock. The hash also lets
+ * any leader recognize an HTTP acquire in the replicated state.
  */
 public final class HttpNumbers {
     /**
@@ -31,9 +32,9 @@ public final class HttpNumbers {
 
     private HttpNumbers() {}
 
-    /** Derives a request number from the caller's id and a description of the operation. */
-    public static long of(long id, String subject) {
-        long hash = HexFormat.fromHexDigitsToLong(Login.hash(subject), 0, 8);
+    /** Derives a request number from the caller's request id and a description of the operation. */
+    public static long of(long id, String operation) {
+        long hash = HexFormat.fromHexDigitsToLong(Login.hash(operation), 0, 8);
         return (id << ID_SHIFT) | (hash & HASH_MASK);
     }
 
@@ -58,12 +59,15 @@ public final class HttpNumbers {
         };
     }
 
-    /** Extracts the caller's id from a request number. */
+    /** Extracts the caller's request id from a request number. */
     public static long id(long number) {
         return number >> ID_SHIFT;
     }
 
-    /** Returns the request's spare number, which is reserved for one follow-up command. */
+    /**
+     * Returns the request's spare number, which is reserved for one follow-up command, such as
+     * cancelling an acquire.
+     */
     public static long spare(long number) {
         return number + 1;
     }

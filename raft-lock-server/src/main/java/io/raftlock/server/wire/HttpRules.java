@@ -29,8 +29,8 @@ import java.util.regex.Pattern;
  * Applies the rules of RFC 9110 and 9112 that Netty's codec leaves to the server. Owned by the
  * event loop; must directly follow the codec in the pipeline.
  *
- * <p>A request that breaks a rule is passed on as failed. Nothing is passed on after the last
- * request of a connection.
+ * <p>A request that breaks a rule is passed on with a failed {@link DecoderResult}. Nothing is
+ * passed on after the last request of a connection.
  */
 public final class HttpRules extends ChannelDuplexHandler {
     private static final Pattern HOST = Pattern.compile("[\\w.~%!$&'()*+,;=:\\[\\]-]*");
@@ -72,8 +72,8 @@ public final class HttpRules extends ChannelDuplexHandler {
     }
 
     private final int maxBodyBytes;
-    private boolean isLast;
-    private boolean hasEnded;
+    private boolean isLastRequest;
+    private boolean isDiscarding;
 
     /**
      * Creates the handler for one connection.
@@ -88,18 +88,18 @@ public final class HttpRules extends ChannelDuplexHandler {
      * Returns whether the connection must be closed after responding to the most recent request.
      */
     public boolean isLastRequest() {
-        return isLast;
+        return isLastRequest;
     }
 
     /** Drops the requests that follow the current one. */
     public void acceptNoMore() {
-        isLast = true;
+        isLastRequest = true;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        hasEnded |= isLast && message instanceof HttpRequest;
-        if (hasEnded) {
+        isDiscarding |= isLastRequest && message instanceof HttpRequest;
+        if (isDiscarding) {
             ReferenceCountUtil.release(message);
             return;
         }
@@ -107,31 +107,31 @@ public final class HttpRules extends ChannelDuplexHandler {
             check(request);
         }
         if (message instanceof LastHttpContent end) {
-            isLast |= end.decoderResult().isFailure();
+            isLastRequest |= end.decoderResult().isFailure();
         }
         ctx.fireChannelRead(message);
     }
 
     private void check(HttpRequest request) {
         if (request.decoderResult().isSuccess()) {
-            Violation violation = violation(request);
+            Violation violation = findViolation(request);
             if (violation != null) {
                 request.setDecoderResult(DecoderResult.failure(violation));
             }
         }
         if (request.decoderResult().isFailure()) {
             request.headers().remove(HttpHeaderNames.EXPECT);
-            isLast = true;
+            isLastRequest = true;
             return;
         }
         toOriginForm(request);
-        isLast = isHttp10(request) || !HttpUtil.isKeepAlive(request);
+        isLastRequest = isHttp10(request) || !HttpUtil.isKeepAlive(request);
         if (HttpUtil.is100ContinueExpected(request)
                 && (request.method().equals(HttpMethod.HEAD)
                         || HttpUtil.getContentLength(request, 0L) > maxBodyBytes)) {
             // The body may follow or not, so there is no telling where the next request begins.
             request.headers().remove(HttpHeaderNames.EXPECT);
-            isLast = true;
+            isLastRequest = true;
         }
     }
 
@@ -139,7 +139,7 @@ public final class HttpRules extends ChannelDuplexHandler {
         return request.protocolVersion().compareTo(HttpVersion.HTTP_1_1) < 0;
     }
 
-    private static @Nullable Violation violation(HttpRequest request) {
+    private static @Nullable Violation findViolation(HttpRequest request) {
         HttpVersion version = request.protocolVersion();
         if (!version.protocolName().equals("HTTP") || version.majorVersion() != 1) {
             return new Violation("expected HTTP/1.1 or HTTP/1.0");

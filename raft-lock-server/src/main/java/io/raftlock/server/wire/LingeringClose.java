@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * input resets the connection, and the client can lose the last response. Owned by the event loop.
  */
 public final class LingeringClose extends ChannelInboundHandlerAdapter {
-    private static final long MILLIS = 1_000;
+    private static final long LINGER_MILLIS = 1_000;
 
     private LingeringClose() {}
 
@@ -28,13 +28,14 @@ public final class LingeringClose extends ChannelInboundHandlerAdapter {
         channel.pipeline().addFirst(new LingeringClose());
         channel.config().setAutoRead(true);
         Future<?> timer =
-                channel.eventLoop().schedule(() -> channel.close(), MILLIS, TimeUnit.MILLISECONDS);
+                channel.eventLoop()
+                        .schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(closed -> timer.cancel(false));
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
             socket.shutdownOutput();
         } else {
-            tls.closeOutbound().addListener(notified -> socket.shutdownOutput());
+            tls.closeOutbound().addListener(future -> socket.shutdownOutput());
         }
     }
 

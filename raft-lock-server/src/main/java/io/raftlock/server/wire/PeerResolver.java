@@ -28,19 +28,19 @@ import java.util.function.LongSupplier;
 
 /**
  * Resolves the host names of peers, on threads of its own: a name service may be slow or down, and
- * event loops must not wait for it. In that case its last answer is used, which is safe, as peers
- * identify themselves on each connection. For use by any thread.
+ * event loops must not wait for it. If a lookup is slow or fails, the last known addresses are
+ * used. That is safe, because peers identify themselves on each connection. For use by any thread.
  */
 public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> {
     private static final Logger LOG = LoggerFactory.getLogger(PeerResolver.class);
 
-    private static final long SLOW_MILLIS = 200;
+    private static final long FALLBACK_DELAY_MILLIS = 200;
 
     /**
-     * A second lookup within this time suggests that the address was unusable, so it returns the
-     * next address.
+     * A second lookup within this time suggests that the address was unusable, so the host's next
+     * address is returned.
      */
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RETRY_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Executor threads;
     private final Service service;
@@ -79,17 +79,17 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
     protected AddressResolver<InetSocketAddress> newResolver(EventExecutor loop) {
         return new InetNameResolver(loop) {
             @Override
-            protected void doResolve(String host, Promise<InetAddress> found) throws Exception {
+            protected void doResolve(String host, Promise<InetAddress> promise) throws Exception {
                 if (isLiteral(host)) {
-                    found.setSuccess(InetAddress.getByName(host));
+                    promise.setSuccess(InetAddress.getByName(host));
                 } else {
-                    names.computeIfAbsent(host, Name::new).find(loop, found);
+                    names.computeIfAbsent(host, Name::new).find(loop, promise);
                 }
             }
 
             @Override
-            protected void doResolveAll(String host, Promise<List<InetAddress>> found) {
-                found.setFailure(new UnsupportedOperationException("only one address at a time"));
+            protected void doResolveAll(String host, Promise<List<InetAddress>> promise) {
+                promise.setFailure(new UnsupportedOperationException("only one address at a time"));
             }
         }.asAddressResolver();
     }
@@ -103,27 +103,29 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
         private @Nullable CompletableFuture<Void> lookup;
         private List<InetAddress> addresses = List.of();
         private int addressIndex;
-        private long lastUsedNanos = nanoTime.getAsLong() - RETRY_NANOS;
+        private long lastUsedNanos = nanoTime.getAsLong() - RETRY_WINDOW_NANOS;
 
         Name(String name) {
             this.name = name;
         }
 
-        void find(EventExecutor loop, Promise<InetAddress> found) {
+        void find(EventExecutor loop, Promise<InetAddress> promise) {
             CompletableFuture<Void> unused =
                     startLookup()
                             .thenRun(
                                     () -> {
-                                        // Once the loop is stopping, the answer is not needed any
-                                        // more.
+                                        // A stopping loop no longer needs the address.
                                         if (!loop.isShuttingDown()) {
-                                            complete(found);
+                                            complete(promise);
                                         }
                                     });
-            if (hasAddresses() && !found.isDone()) {
+            if (hasAddresses() && !promise.isDone()) {
                 Future<?> fallback =
-                        loop.schedule(() -> complete(found), SLOW_MILLIS, TimeUnit.MILLISECONDS);
-                found.addListener(done -> fallback.cancel(false));
+                        loop.schedule(
+                                () -> complete(promise),
+                                FALLBACK_DELAY_MILLIS,
+                                TimeUnit.MILLISECONDS);
+                promise.addListener(done -> fallback.cancel(false));
             }
         }
 
@@ -151,24 +153,24 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
             return !addresses.isEmpty();
         }
 
-        private void complete(Promise<InetAddress> found) {
-            if (found.isDone()) {
+        private void complete(Promise<InetAddress> promise) {
+            if (promise.isDone()) {
                 return;
             }
-            InetAddress next = next();
-            if (next == null) {
-                found.tryFailure(new UnknownHostException(name));
+            InetAddress address = nextAddress();
+            if (address == null) {
+                promise.tryFailure(new UnknownHostException(name));
             } else {
-                found.trySuccess(next);
+                promise.trySuccess(address);
             }
         }
 
-        private synchronized @Nullable InetAddress next() {
+        private synchronized @Nullable InetAddress nextAddress() {
             if (addresses.isEmpty()) {
                 return null;
             }
             long now = nanoTime.getAsLong();
-            addressIndex = now - lastUsedNanos < RETRY_NANOS ? addressIndex + 1 : 0;
+            addressIndex = now - lastUsedNanos < RETRY_WINDOW_NANOS ? addressIndex + 1 : 0;
             lastUsedNanos = now;
             return addresses.get(addressIndex % addresses.size());
         }

@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * A channel whose socket a {@link SocketWriter} may use from any thread. Several threads can safely
- * write to and close one of Java's sockets. With Netty's native channels they cannot: after a
- * close, the same file descriptor may already belong to another file.
+ * write to and close a JDK socket. With Netty's native channels they cannot: after a close, the
+ * same file descriptor may already belong to another file.
  */
 final class SharedSocket extends NioSocketChannel {
     SharedSocket() {}

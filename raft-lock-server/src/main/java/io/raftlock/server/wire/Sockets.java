@@ -25,30 +25,30 @@ import java.util.stream.Collectors;
 public final class Sockets {
     /** TCP keep-alive: idle time in seconds, interval in seconds, number of probes. */
     private static final Map<ChannelOption<Integer>, Integer> KEEPALIVE =
-            supported(
+            retainSupported(
                     Map.of(
                             ExtendedSocketOptions.TCP_KEEPIDLE, 10,
                             ExtendedSocketOptions.TCP_KEEPINTERVAL, 5,
                             ExtendedSocketOptions.TCP_KEEPCOUNT, 3));
 
-    private static final long STOP_MILLIS = 1_000;
+    private static final long STOP_TIMEOUT_MILLIS = 1_000;
 
     private Sockets() {}
 
     /**
-     * Leaves out the options that this JDK lacks, as older ones do on Windows. Netty would log a
-     * warning for each of them on every connection.
+     * Leaves out the options that this JDK lacks, as older JDKs do on Windows. Netty would log a
+     * warning for each unsupported option on every connection.
      */
-    private static Map<ChannelOption<Integer>, Integer> supported(
+    private static Map<ChannelOption<Integer>, Integer> retainSupported(
             Map<SocketOption<Integer>, Integer> options) {
-        Set<SocketOption<?>> known;
+        Set<SocketOption<?>> supportedOptions;
         try (SocketChannel probe = SocketChannel.open()) {
-            known = probe.supportedOptions();
+            supportedOptions = probe.supportedOptions();
         } catch (IOException unknown) {
-            known = Set.copyOf(options.keySet());
+            supportedOptions = Set.copyOf(options.keySet());
         }
         return options.keySet().stream()
-                .filter(known::contains)
+                .filter(supportedOptions::contains)
                 .collect(Collectors.toUnmodifiableMap(NioChannelOption::of, options::get));
     }
 
@@ -64,7 +64,7 @@ public final class Sockets {
 
     /** Initiates shutdown of the event loops, without waiting for it to complete. */
     public static Future<?> stop(EventLoopGroup loops) {
-        return loops.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
+        return loops.shutdownGracefully(0, STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns a bootstrap for outgoing connections. */
