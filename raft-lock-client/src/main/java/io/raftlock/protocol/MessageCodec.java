@@ -21,7 +21,7 @@ public final class MessageCodec {
         out.writeLong(frame.callId());
         WireCodec.writeRequest(out, request);
         if (frame.knownMembers() != RequestFrame.NOT_ASKED) {
-            OptionalFields.writeKnownMembers(out, frame.knownMembers());
+            OptionalFields.writeMembershipVersion(out, frame.knownMembers());
         }
         if (request instanceof Request.Hello hello && hello.login() != null) {
             OptionalFields.writeLogin(out, hello.login());

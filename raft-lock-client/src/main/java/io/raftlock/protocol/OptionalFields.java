@@ -38,7 +38,7 @@ record OptionalFields(
         out.writeBytes(value);
     }
 
-    static void writeKnownMembers(ByteBuf out, long version) {
+    static void writeMembershipVersion(ByteBuf out, long version) {
         out.writeByte(1);
         out.writeShort(Long.BYTES);
         out.writeLong(version);

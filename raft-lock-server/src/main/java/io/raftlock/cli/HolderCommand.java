@@ -67,7 +67,7 @@ final class HolderCommand implements Callable<Integer> {
     private int showJson() throws InterruptedException {
         try (LeaderCalls leader = cluster.leader()) {
             output.printIfJson(
-                    LockView.askWithStored(leader, cluster.adminSecretIfAny(), name).json());
+                    LockView.fetchWithStoredState(leader, cluster.adminSecretIfAny(), name).json());
         }
         return ExitCode.OK;
     }
@@ -127,11 +127,11 @@ final class HolderCommand implements Callable<Integer> {
     private void showUnheld(PrintWriter out) throws InterruptedException {
         try (LeaderCalls leader = cluster.leader()) {
             // No admin-secret is needed: the client was allowed to inspect this name without it.
-            LockView view = LockView.askWithStored(leader, "", name);
+            LockView view = LockView.fetchWithStoredState(leader, "", name);
             if (view.isLatch()) {
                 out.println(
                         view.isFree()
-                                ? view.sentence()
+                                ? view.summaryLine()
                                 : "%s is a closed latch, %d waiting"
                                         .formatted(
                                                 PrintableText.quoted(name),

@@ -26,7 +26,7 @@ final class LockCommand extends LeaderCommand {
 
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
-        LockView view = LockView.askWithStored(leader, cluster.adminSecretIfAny(), name);
+        LockView view = LockView.fetchWithStoredState(leader, cluster.adminSecretIfAny(), name);
         output.print(view.json(), view.lines());
         return ExitCode.OK;
     }

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  */
 record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<StoredSummary> stored) {
     /** Like {@link #ask}, but distinguishes a latch or a resized semaphore from an unused name. */
-    static LockView askWithStored(LeaderCalls leader, String secret, String lockName)
+    static LockView fetchWithStoredState(LeaderCalls leader, String secret, String lockName)
             throws InterruptedException {
         LockView view = ask(leader, secret, lockName);
         if (!view.isFree()) {
@@ -86,7 +86,7 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<Stored
     }
 
     /** Returns the state in one line. */
-    String sentence() {
+    String summaryLine() {
         String state = state();
         if (!lock.holders().isEmpty()) {
             LockParty oldestHolder = lock.holders().get(0);

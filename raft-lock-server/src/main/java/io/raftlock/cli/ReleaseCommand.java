@@ -120,7 +120,7 @@ final class ReleaseCommand extends LeaderCommand {
         if (!isForced) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    before.sentence() + "; nothing was changed: add --force to release it");
+                    before.summaryLine() + "; nothing was changed: add --force to release it");
         }
         List<Hold> holds = selectHolds(before);
         // Never send --token 0: it matches no hold, but in a request 0 means all holds.
@@ -312,7 +312,7 @@ final class ReleaseCommand extends LeaderCommand {
                     || Duration.ofNanos(System.nanoTime() - startNanos).compareTo(limit) >= 0) {
                 return now;
             }
-            progress.show("waiting for the hold to end: " + now.view().sentence());
+            progress.show("waiting for the hold to end: " + now.view().summaryLine());
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
@@ -321,6 +321,6 @@ final class ReleaseCommand extends LeaderCommand {
         ObjectNode json = JsonText.object().put("outcome", outcome);
         tokens(holds).stream().map(String::valueOf).forEach(json.putArray("tokens")::add);
         json.set("lock", now.json());
-        output.print(json, text + "; now " + now.sentence());
+        output.print(json, text + "; now " + now.summaryLine());
     }
 }

@@ -52,14 +52,14 @@ final class WatchCommand extends LeaderCommand {
                                     DurationText.format(MIN_INTERVAL)));
         }
         String secret = cluster.adminSecretIfAny();
-        LockView view = LockView.askWithStored(leader, secret, name);
+        LockView view = LockView.fetchWithStoredState(leader, secret, name);
         while (true) {
             String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
             output.out()
                     .println(
                             output.isJson()
                                     ? JsonText.line(view.json().put("time", time))
-                                    : time + "  " + view.sentence());
+                                    : time + "  " + view.summaryLine());
             if (output.isClosed()) {
                 return ExitCode.OUTPUT_CLOSED;
             }
@@ -79,7 +79,7 @@ final class WatchCommand extends LeaderCommand {
         while (true) {
             Thread.sleep(interval.toMillis());
             try {
-                LockView currentView = LockView.askWithStored(leader, secret, name);
+                LockView currentView = LockView.fetchWithStoredState(leader, secret, name);
                 if (!currentView.lock().equals(lastView.lock())
                         || !currentView.stored().equals(lastView.stored())) {
                     return currentView;

@@ -35,7 +35,7 @@ final class Footprint {
     private static final int MODE_BYTES = 24;
     private static final int TERMS_BYTES = 56;
     private static final int LIST_BYTES = 48;
-    private static final int IN_USE_BYTES = 100;
+    private static final int CACHED_LOCK_NAME_BYTES = 100;
     private static final int EXTRA_TERM_BYTES = 200;
 
     private static final int HOLD_BYTES = 152;
@@ -135,7 +135,7 @@ final class Footprint {
         }
         total += (long) claim.extras().values().size() * EXTRA_TERM_BYTES;
         if (!terms.inUse().isEmpty()) {
-            total += LIST_BYTES + (long) terms.inUse().size() * IN_USE_BYTES;
+            total += LIST_BYTES + (long) terms.inUse().size() * CACHED_LOCK_NAME_BYTES;
         }
         if (request.isSet()) {
             total += LIST_BYTES;

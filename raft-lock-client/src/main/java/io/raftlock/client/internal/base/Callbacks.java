@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Runs user code, never on the loop, and logs what it throws. For use by any thread.
  *
  * <p>Without an executor from the user, callbacks run on daemon threads: as many as needed so that
- * blocked callbacks do not delay the others. Starting thousands of threads takes seconds, so events
- * of the session and of elections have threads of their own.
+ * blocked callbacks do not delay the others. Session listeners and election observers have a
+ * separate pool, because the callback pool can need seconds to start thousands of threads.
  */
 public final class Callbacks {
     private static final ClientLog LOG = new ClientLog(Callbacks.class);

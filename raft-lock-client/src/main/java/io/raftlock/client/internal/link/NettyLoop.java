@@ -42,7 +42,8 @@ public final class NettyLoop implements Loop {
         try {
             thread.execute(task);
         } catch (RejectedExecutionException rejection) {
-            // A thread that has died is replaced, and the restart ends the calls that were dropped.
+            // If the thread has died, the task can be dropped: the client restarts on a new
+            // thread, and fails all pending calls.
             if (isShutDown.get()) {
                 throw rejection;
             }

@@ -38,7 +38,7 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
         EarlyElection election = new EarlyElection(self, engine, timeoutMillis, this);
         new ElectionTimer(self, engine, timeoutMillis, this).start();
         detector = new CrashDetector(transport, peer -> schedule(() -> election.crashed(peer), 0));
-        server.reportLeadersTo(detector, () -> schedule(handover::followed, 0));
+        server.reportLeadersTo(detector, () -> schedule(handover::onFollowingLeader, 0));
         node.addReplicatorStateListener(new ElectionListener(() -> schedule(handover::elected, 0)));
     }
 

@@ -44,7 +44,7 @@ final class ReplayHandover {
      * Called when this node follows a leader. There is no handover before the first call: all nodes
      * may have started together, and be equally far behind.
      */
-    void followed() {
+    void onFollowingLeader() {
         hasFollowed = true;
     }
 

@@ -137,7 +137,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     private void restoreOwnership() {
         try {
-            user.takeData(root);
+            user.chownDataDirectory(root);
         } catch (IOException failure) {
             LOG.warn(
                     "some files in {} still belong to root ({}): run chown -R before another user starts the node",

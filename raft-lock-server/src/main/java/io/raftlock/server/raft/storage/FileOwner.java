@@ -77,7 +77,7 @@ public final class FileOwner {
     /**
      * Gives a data directory and the node's files to this user, leaving other files in it alone.
      */
-    void takeData(Path root) throws IOException {
+    void chownDataDirectory(Path root) throws IOException {
         if (uid != 0) {
             for (Path file : DataFiles.under(root)) {
                 take(file);

@@ -128,7 +128,7 @@ public final class OfflineDirectory implements AutoCloseable {
         try {
             delete(draft);
             content.write(draft);
-            user.takeData(draft);
+            user.chownDataDirectory(draft);
             mover.move(draft, root.resolve(REPLACEMENT));
             return finishReplacement();
         } catch (IOException failure) {
@@ -172,8 +172,8 @@ public final class OfflineDirectory implements AutoCloseable {
                     replacement.resolve(DataDirectory.IDENTITY),
                     root.resolve(DataDirectory.IDENTITY));
         }
-        user.takeData(oldContent);
-        user.takeData(root);
+        user.chownDataDirectory(oldContent);
+        user.chownDataDirectory(root);
         Optional<Path> archive = Optional.empty();
         if (DataDirectory.hasVoted(oldContent)) {
             archive = Optional.of(unusedArchivePath());
