@@ -73,6 +73,7 @@ class SilentLeaderTest extends SimulatedClient {
         acquireFromSlowLeader();
 
         assertThat(cluster.connects).hasSize(1);
+        assertThat(cluster.count(Request.Describe.class)).as("requests that need a right").isZero();
         assertThat(cluster.count(Request.Attach.class)).isEqualTo(attaches);
         loop.advance(TTL);
         assertThat(cluster.connections()).isOne();

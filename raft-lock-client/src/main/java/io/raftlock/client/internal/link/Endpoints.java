@@ -44,6 +44,7 @@ public final class Endpoints {
 
     private int position;
     private int frontPosition;
+    private int alternativePosition;
 
     /**
      * @param isReachable whether the node answers, but refuses for now
@@ -92,6 +93,7 @@ public final class Endpoints {
         this.configuredCount = nodes.size();
         // Clients with the same configuration should not all start with the same node.
         this.position = random.nextInt(nodes.size());
+        this.alternativePosition = position;
     }
 
     /**
@@ -126,15 +128,17 @@ public final class Endpoints {
      */
     @Nullable Address alternativeTo(Address address) {
         Node node = find(address);
-        boolean mayBeShared =
-                node != null && isFront(address) && (configuredCount == 1 || node.isShared);
-        for (int attempt = 0; attempt <= ROUNDS_IF_UNLIKELY + 1; attempt++) {
-            Address next = next();
-            if (mayBeShared || !next.equals(address)) {
-                return next;
-            }
+        List<Node> others = nodes.stream().filter(hasAddress(address).negate()).toList();
+        if (node != null && isFront(address) && (node.isShared || others.isEmpty())) {
+            return address;
         }
-        return null;
+        List<Node> likely = others.stream().filter(other -> !other.isUnlikely).toList();
+        List<Node> candidates = likely.isEmpty() ? others : likely;
+        if (candidates.isEmpty()) {
+            return null;
+        }
+        alternativePosition = (alternativePosition + 1) % candidates.size();
+        return candidates.get(alternativePosition).address;
     }
 
     boolean isFront(Address address) {

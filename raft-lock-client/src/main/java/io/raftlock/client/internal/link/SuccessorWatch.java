@@ -2,8 +2,6 @@ package io.raftlock.client.internal.link;
 
 import io.raftlock.client.internal.base.Backoff;
 import io.raftlock.client.internal.base.Loop;
-import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -35,10 +33,10 @@ final class SuccessorWatch {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
     /**
-     * The request to the second node. It needs no session, and a follower responds with the
-     * leader's address.
+     * The request to the second node. It needs neither a session nor rights, and a follower
+     * responds with the leader's address.
      */
-    private static final Request PROBE = new Request.Describe(new LockName("ping"));
+    private static final Request PROBE = new Request.DescribeCaller("");
 
     private final Loop loop;
     private final Transport transport;
@@ -130,11 +128,8 @@ final class SuccessorWatch {
         }
 
         private void onProbeResponse(Response response) {
-            // Only a leader checks the caller's rights.
-            if (response instanceof Response.LockFree
-                    || response instanceof Response.LockHeld
-                    || (response instanceof Response.Refused refused
-                            && refused.code() == ErrorCode.DENIED)) {
+            // Only a leader that a majority has just confirmed gives this response.
+            if (response instanceof Response.Users) {
                 reportSuccessor(address);
             }
         }

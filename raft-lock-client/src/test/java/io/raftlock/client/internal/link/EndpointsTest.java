@@ -40,6 +40,26 @@ class EndpointsTest {
     }
 
     @Test
+    void theAlternativesToAnAliasAreTheMembers() {
+        Endpoints aliased = new Endpoints(List.of(E), new Random(1));
+        aliased.identified(E, "n1");
+        aliased.learnMembers(List.of(A, B, C), E);
+
+        assertThat(Stream.generate(() -> aliased.alternativeTo(E)).limit(3))
+                .containsExactlyInAnyOrder(A, B, C);
+    }
+
+    @Test
+    void aLoadBalancerIsItsOwnAlternative() {
+        Endpoints balanced = new Endpoints(List.of(E), new Random(1));
+        balanced.identified(E, "n1");
+        balanced.identified(E, "n2");
+        balanced.learnMembers(List.of(A, B, C), E);
+
+        assertThat(balanced.alternativeTo(E)).isEqualTo(E);
+    }
+
+    @Test
     void theMembersReplaceWhatWasLearntBefore() {
         endpoints.learn(E);
         endpoints.learnMembers(List.of(A, D), A);
