@@ -31,7 +31,7 @@ public final class Recipes {
     private static final List<String> LARGE = List.of("-Xmx3g", "-Xlog:gc");
 
     /** As {@code scripts/raft-lock} starts a node. */
-    private static final List<String> NODE_OPTIONS =
+    public static final List<String> NODE_OPTIONS =
             List.of(
                     "-XX:+UseSerialGC",
                     "-XX:-UsePerfData",

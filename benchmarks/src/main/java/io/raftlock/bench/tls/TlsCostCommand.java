@@ -3,6 +3,7 @@ package io.raftlock.bench.tls;
 import io.raftlock.bench.load.LoadFailure;
 import io.raftlock.bench.load.MarkdownTable;
 import io.raftlock.bench.load.Median;
+import io.raftlock.bench.server.Recipes;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TlsOptions;
 import io.raftlock.harness.cluster.ProcessCluster;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Measures what TLS on all ports costs. */
 @Command(
@@ -36,12 +38,8 @@ public final class TlsCostCommand implements Callable<Integer> {
 
     /** As scripts/raft-lock starts a node. */
     private static final List<String> JVM_FLAGS =
-            List.of(
-                    "-Xms128m",
-                    "-Xmx512m",
-                    "-XX:+UseSerialGC",
-                    "-XX:-UsePerfData",
-                    "-XX:MetaspaceSize=128m");
+            Stream.concat(Stream.of("-Xms128m", "-Xmx512m"), Recipes.NODE_OPTIONS.stream())
+                    .toList();
 
     @Option(
             names = "--callers",
