@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** No leader lasts for as long as sessions live. */
 @Tag("alone") // Nodes must restart before the clients' leases run out.
@@ -38,14 +39,16 @@ class DeadSessionIT {
             NodeProcess first = cluster.awaitLeader(BOUND);
             long openedSince = System.nanoTime();
             ClusterRun.openSilent(first, DEAD, TTL);
+            long openedIndex = awaitAllOpen(first);
+            Supplier<Optional<Integer>> sessions = () -> sessions(cluster, openedIndex);
             int changes = 0;
             do {
                 changes++;
                 NodeProcess leader = cluster.awaitLeader(BOUND);
                 leader.kill();
                 leader.start();
-                Await.until("the next leader", BOUND, () -> sessions(cluster).isPresent());
-            } while (!haveEnded(cluster, LEADS) && changes < MAX_CHANGES);
+                Await.until("the next leader", BOUND, () -> sessions.get().isPresent());
+            } while (!haveEnded(sessions, LEADS) && changes < MAX_CHANGES);
             Duration lived = Duration.ofNanos(System.nanoTime() - openedSince);
             System.out.printf(
                     "%d sessions of %d s, with a new leader every %d s: all had ended %d ms after"
@@ -53,24 +56,40 @@ class DeadSessionIT {
                     DEAD, TTL.toSeconds(), LEADS.toSeconds(), lived.toMillis(), changes + 1);
             assertThat(lived).isGreaterThanOrEqualTo(TTL);
             assertThat(changes).isLessThan(MAX_CHANGES);
-            assertThat(sessions(cluster)).contains(LIVE);
+            assertThat(sessions.get()).contains(LIVE);
             assertThat(live.losses()).isEmpty();
         }
     }
 
     /** Whether only the live sessions are left, now or at some time until that has passed. */
-    private static boolean haveEnded(ProcessCluster cluster, Duration within) {
+    private static boolean haveEnded(Supplier<Optional<Integer>> sessions, Duration within) {
         long start = System.nanoTime();
         Await.until(
                 "the dead have ended, or the leader's time is over",
                 within.plus(BOUND),
                 () ->
-                        sessions(cluster).equals(Optional.of(LIVE))
+                        sessions.get().equals(Optional.of(LIVE))
                                 || System.nanoTime() - start >= within.toNanos());
-        return sessions(cluster).equals(Optional.of(LIVE));
+        return sessions.get().equals(Optional.of(LIVE));
     }
 
-    private static Optional<Integer> sessions(ProcessCluster cluster) {
-        return cluster.status().leader().map(NodeStatus::sessions);
+    /** Returns a log index at which all sessions are open. */
+    private static long awaitAllOpen(NodeProcess leader) {
+        return Await.value(
+                        "the leader reports all sessions",
+                        BOUND,
+                        () -> leader.status().filter(status -> status.sessions() == LIVE + DEAD))
+                .appliedIndex();
+    }
+
+    /**
+     * Returns the leader's session count, once its status covers the given index. A status is a
+     * local read, so that of a new leader can predate the dead sessions.
+     */
+    private static Optional<Integer> sessions(ProcessCluster cluster, long minIndex) {
+        return cluster.status()
+                .leader()
+                .filter(status -> status.appliedIndex() >= minIndex)
+                .map(NodeStatus::sessions);
     }
 }
