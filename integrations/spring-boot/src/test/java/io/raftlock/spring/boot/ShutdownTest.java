@@ -25,6 +25,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
+import java.io.IOException;
+import java.io.Writer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -56,9 +58,15 @@ class ShutdownTest {
             closing.complete(null);
         }
 
+        /**
+         * Sends the response before it returns. Spring 7 does not flush it, and a graceful shutdown
+         * waits only until the servlet has returned.
+         */
         @GetMapping("/request")
-        boolean request() {
-            return finish("request", requestRuns);
+        void request(Writer body) throws IOException {
+            try (body) {
+                body.write(Boolean.toString(finish("request", requestRuns)));
+            }
         }
 
         @Scheduled(fixedDelay = 1, initialDelay = 0)
