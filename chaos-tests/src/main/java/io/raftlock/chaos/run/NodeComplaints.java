@@ -59,14 +59,7 @@ final class NodeComplaints {
                     Pattern.compile(
                             "(?s)LogThreadPoolExecutor - Uncaught exception in pool: [^\n]*\n"
                                     + "[^\n]* already has a snapshot reader, current state is Probe"
-                                    + "\n.*Replicator\\.onBlockTimeoutInNewThread\\("),
-                    // A snapshot that is being received when another leader is there: the engine
-                    // interrupts the thread that stores it. Any other exception is a failure.
-                    Pattern.compile(
-                            "LocalSnapshotCopier - Fail to start copy job"
-                                    + "\n\\S+\\.ClosedByInterruptException\\b"),
-                    // The same during its sync. If the disk is the cause, the node logs that too.
-                    Pattern.compile("LocalSnapshotCopier - Fail to sync snapshot writer"));
+                                    + "\n.*Replicator\\.onBlockTimeoutInNewThread\\("));
 
     /** Kind of the event with the difference between wall clock and monotonic clock. */
     private static final String CLOCKS = "clocks";

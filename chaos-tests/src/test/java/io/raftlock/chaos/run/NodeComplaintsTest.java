@@ -59,21 +59,13 @@ class NodeComplaintsTest {
     }
 
     @Test
-    void aSnapshotThatAnotherLeaderInterruptsIsNoFailureButOneThatTheDiskDoes() throws IOException {
+    void aSnapshotThatCannotBeStoredIsAFailure() throws IOException {
         String copying = "LocalSnapshotCopier - Fail to start copy job\n";
         String interrupted = "java.nio.channels.ClosedByInterruptException: null\n\tat a.b.C\n";
-        assertThat(found("n2", "00:00:15.000", copying + interrupted)).isEmpty();
-        assertThat(found("n2", "00:00:15.000", copying + "java.io.IOException: Input/output error"))
-                .hasSize(1);
-        assertThat(found("n2", "00:00:15.000", copying)).hasSize(1);
-        assertThat(found("n2", "00:00:15.000", "NodeImpl - it ended\n" + interrupted)).hasSize(1);
-    }
-
-    @Test
-    void anInterruptedSyncOfASnapshotIsNoFailureButOneThatTheDiskFailsIs() throws IOException {
-        String engine = "LocalSnapshotCopier - Fail to sync snapshot writer path=snapshot/temp\n";
+        String syncing = "LocalSnapshotCopier - Fail to sync snapshot writer path=snapshot/temp\n";
         String node = "CheckedSnapshots - The snapshot that the leader sent could not be written\n";
-        assertThat(found("n2", "00:00:15.000", engine)).isEmpty();
+        assertThat(found("n2", "00:00:15.000", copying + interrupted)).hasSize(1);
+        assertThat(found("n2", "00:00:15.000", syncing)).hasSize(1);
         assertThat(found("n2", "00:00:15.000", node)).hasSize(1);
     }
 
