@@ -35,6 +35,7 @@ public record ClientCore(
         WatchedHolds watchedHolds = new WatchedHolds(loop, context.callbacks());
         Calls calls = Calls.of(context, router, watchedHolds);
         Elections elections = new Elections(context, router);
+        // After an internal failure: dispatch the pending callbacks, then reset the client's state.
         loop.start(
                 () -> {
                     context.callbacks().handOverGathered();

@@ -19,17 +19,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Closes a client. Its election candidates resign first, and its lock holders may be given time to
- * finish; then its session and its threads end. For use by any thread.
+ * Closes a client. Election candidates resign first, and lock holders may be given time to finish; then the session is closed and the client's threads are stopped. For use by any thread.
  */
 public final class Shutdown {
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The share of the close timeout that the candidates' listeners may use. */
-    private static final long LISTENERS_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LISTENER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The share of the close timeout that is reserved for closing the session. */
-    private static final long SESSION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long SESSION_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** The interval at which a condition is polled. */
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -83,12 +82,12 @@ public final class Shutdown {
         boolean unused = idle.giveUp();
     }
 
-    /** Starts a wait that also ends if the client fails, since nothing is then left to wait for. */
+    /** Runs the step on the loop. The wait also completes if the client has an internal failure, since nothing is then left to wait for. */
     private void startWait(CallPromise<Boolean> wait, Runnable step) {
         loop.submit(wait, cause -> wait.complete(true), step);
     }
 
-    /** Checks the condition until it holds or the promise is given up. Loop thread. */
+    /** Completes the promise once the condition is true. Stops polling if the caller stops waiting. Loop thread. */
     private void poll(BooleanSupplier condition, CallPromise<Boolean> promise) {
         if (condition.getAsBoolean()) {
             promise.complete(true);
@@ -97,10 +96,7 @@ public final class Shutdown {
         }
     }
 
-    /**
-     * Cancels pending acquires of detached holds, and waits for the cluster to confirm those
-     * cancellations, any detaches and any async releases.
-     */
+    /** Cancels pending attempts to take over detached holds. Then waits for the cluster to confirm those cancellations, and any detaches and async releases in flight. */
     private void awaitConfirmations(long deadline) {
         CallPromise<Boolean> confirmation = CallPromise.forThisThread(loop);
         startWait(
@@ -126,11 +122,11 @@ public final class Shutdown {
         long deadline = loop.nanoTime() + CLOSE_TIMEOUT_NANOS;
         CallPromise<Boolean> closed = CallPromise.forThisThread(loop);
         try {
-            if (elections.close() && !loop.inLoop()) {
+            boolean hadCandidates = elections.close(); if (hadCandidates && !loop.inLoop()) {
                 loop.execute(router::drain);
-                elections.awaitEnd(LISTENERS_NANOS);
+                elections.awaitEnd(LISTENER_TIMEOUT_NANOS);
             }
-            awaitConfirmations(deadline - SESSION_NANOS);
+            awaitConfirmations(deadline - SESSION_CLOSE_NANOS);
             loop.execute(() -> router.close(() -> closed.complete(true)));
             if (!loop.inLoop()) {
                 closed.await(loop, deadline);

@@ -101,13 +101,13 @@ class EndpointResolverTest {
     void allAddressesHaveTheirTurn() {
         service.now = new InetAddress[] {A, B, C};
         assertThat(find(NAME)).containsExactly(A, B, C);
-        resolver.connecting(A);
+        resolver.recordAttempt(A);
         loop.advance(Duration.ofMillis(1));
         assertThat(find(NAME)).containsExactly(B, C, A);
-        resolver.connecting(B);
+        resolver.recordAttempt(B);
         loop.advance(Duration.ofMillis(1));
         assertThat(find(NAME)).containsExactly(C, A, B);
-        resolver.connecting(C);
+        resolver.recordAttempt(C);
         loop.advance(Duration.ofMillis(1));
         assertThat(find(NAME)).containsExactly(A, B, C);
     }
@@ -115,7 +115,7 @@ class EndpointResolverTest {
     @Test
     void afterAWhileTheOrderIsThatOfTheNameService() {
         service.now = new InetAddress[] {A, B};
-        resolver.connecting(A);
+        resolver.recordAttempt(A);
         loop.advance(Duration.ofSeconds(11));
         assertThat(find(NAME)).containsExactly(A, B);
     }
@@ -148,11 +148,11 @@ class EndpointResolverTest {
     void aNameHasManySpellings() {
         Set<String> spellings = new HashSet<>();
         for (int number = 0; number < 64; number++) {
-            String spelling = EndpointResolver.spell("n-0.Lock-1", number);
+            String spelling = EndpointResolver.caseVariant("n-0.Lock-1", number);
             assertThat(spelling).isEqualToIgnoringCase("n-0.Lock-1");
             spellings.add(spelling);
         }
         assertThat(spellings).hasSize(32).contains("n-0.Lock-1", "N-0.lOCK-1");
-        assertThat(EndpointResolver.spell("10", 5)).isEqualTo("10");
+        assertThat(EndpointResolver.caseVariant("10", 5)).isEqualTo("10");
     }
 }

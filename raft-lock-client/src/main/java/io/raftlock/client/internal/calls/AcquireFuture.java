@@ -13,11 +13,10 @@ import java.util.concurrent.TimeoutException;
  * not run, and the lock would leak. Intermediate stages are left alone, because their functions may
  * be running under the lock.
  *
- * <p>A thread that blocks on the acquire's own future also completes it. This is needed because the
- * thread may be a callback thread, and all other callback threads may be blocked in the same way.
+ * <p>A thread that blocks on the acquire's own future runs the <i>completer</i>, the task that completes the future, itself. Relying on a callback thread could deadlock, because all callback threads may be blocked on such futures.
  */
 final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<T> {
-    /** The completer of derived stages, which complete only where callbacks run. */
+    /** A no-op completer for derived stages, which a blocked thread must not complete itself. */
     private static final CompletableFuture<Runnable> NO_COMPLETER =
             CompletableFuture.completedFuture(AcquireFuture::doNothing);
 
@@ -25,7 +24,7 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     private static final int INTERNAL_DEPENDENTS = 1;
 
     /** The acquire's own future if this is a derived stage, and otherwise null. */
-    private final @Nullable AcquireFuture<?> acquire;
+    private final @Nullable AcquireFuture<?> rootFuture;
 
     /** Provides the task that completes this future, once there is one. Never handed out. */
     private final CompletableFuture<Runnable> completer;
@@ -35,8 +34,8 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     }
 
     private AcquireFuture(
-            @Nullable AcquireFuture<?> acquire, CompletableFuture<Runnable> completer) {
-        this.acquire = acquire;
+            @Nullable AcquireFuture<?> rootFuture, CompletableFuture<Runnable> completer) {
+        this.rootFuture = rootFuture;
         this.completer = completer;
     }
 
@@ -52,7 +51,7 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     @Override
     public T join() {
         if (!isDone()) {
-            completeUnlessObserved(completer.join());
+            completeIfNoUserDependents(completer.join());
         }
         return super.join();
     }
@@ -60,7 +59,7 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     @Override
     public T get() throws InterruptedException, ExecutionException {
         if (!isDone()) {
-            completeUnlessObserved(completer.get());
+            completeIfNoUserDependents(completer.get());
         }
         return super.get();
     }
@@ -70,7 +69,7 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
             throws InterruptedException, ExecutionException, TimeoutException {
         long start = System.nanoTime();
         if (!isDone()) {
-            completeUnlessObserved(completer.get(timeout, unit));
+            completeIfNoUserDependents(completer.get(timeout, unit));
         }
         return super.get(unit.toNanos(timeout) - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
     }
@@ -78,10 +77,10 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     private static void doNothing() {}
 
     /**
-     * Runs the completer unless the user has added dependents. Those must run where callbacks do,
+     * Runs the completer unless the user has added dependents. Dependents must run on the callback executor,
      * not on a thread that is waiting for something else.
      */
-    private void completeUnlessObserved(Runnable task) {
+    private void completeIfNoUserDependents(Runnable task) {
         if (getNumberOfDependents() <= INTERNAL_DEPENDENTS) {
             task.run();
         }
@@ -89,7 +88,7 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new AcquireFuture<>(acquire == null ? this : acquire, NO_COMPLETER);
+        return new AcquireFuture<>(rootFuture == null ? this : rootFuture, NO_COMPLETER);
     }
 
     /** Returns a future that can be cancelled or completed without affecting this one. */
@@ -121,8 +120,8 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
      * completes because its predecessor has.
      */
     private boolean cancelAcquireIf(boolean hasEnded) {
-        if (hasEnded && acquire != null) {
-            acquire.cancel(false);
+        if (hasEnded && rootFuture != null) {
+            rootFuture.cancel(false);
         }
         return hasEnded;
     }

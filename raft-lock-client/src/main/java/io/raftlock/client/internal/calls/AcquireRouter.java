@@ -29,7 +29,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     private volatile SessionKeeper keeper;
 
     /**
-     * The number of tasks that delay closing and may still need to take up detached holds. Any
+     * The number of unfinished tasks passed to {@link #delayCloseUntil}. They may still need to take over detached holds. Any
      * thread.
      */
     private final AtomicInteger unfinishedWork = new AtomicInteger();
@@ -38,10 +38,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
 
     private enum Stage {
         OPEN,
-        /**
-         * Only {@linkplain AcquireCall#isTakeUp take-ups} are served, and only while there is
-         * unfinished work.
-         */
+        /** Only acquires of detached holds are served, and only while a task delays closing. */
         DRAINING,
         /** No acquire is served. */
         CLOSING
@@ -61,15 +58,15 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         keeper = keeper.restart();
     }
 
-    /** Returns the keeper, which a restart replaces. Any thread. */
+    /** Returns the current session keeper, which {@link #restart} replaces. Any thread. */
     public SessionKeeper keeper() {
         return keeper;
     }
 
     /** Returns a hold from the cache, or null if the cache cannot serve the call. Any thread. */
     @Nullable Hold takeCached(AcquireCall call) {
-        ClientSession current = keeper.session();
-        return current == null ? null : current.cache().take(call);
+        ClientSession currentSession = keeper.session();
+        return currentSession == null ? null : currentSession.cache().take(call);
     }
 
     void acquire(AcquireCall call) {
@@ -94,24 +91,23 @@ public final class AcquireRouter implements SessionKeeper.Owner {
             return;
         }
         // Starts a session even if this call is refused, so that the next one may succeed.
-        ClientSession current = keeper.liveSession();
-        if ((outage.letsWait(call) && current.cache().queueLocally(call))
-                || current.cache().serve(call)) {
+        ClientSession currentSession = keeper.liveSession();
+        if ((outage.allowsWaiting(call) && currentSession.cache().queueLocally(call))
+                || currentSession.cache().serve(call)) {
             return;
         }
-        if (outage.isLocal(call)) {
-            submitLocally(current, call);
-        } else if (!outage.refuse(call)) {
-            current.acquire(call);
+        if (outage.requiresLocalHold(call)) {
+            submitLocally(currentSession, call);
+        } else if (!outage.refuseIfRequired(call)) {
+            currentSession.acquire(call);
         }
     }
 
     /**
-     * Grants the lock locally, unless another owner in this client holds it, waits for it or has
-     * not noticed its loss.
+     * Grants the lock locally, unless another owner in this client holds it, is waiting for it, or has lost it without noticing. In those cases the call fails.
      */
-    private void submitLocally(ClientSession current, AcquireCall call) {
-        if (current.isUsing(call.name()) || localHolds.isReliedOn(call.name())) {
+    private void submitLocally(ClientSession currentSession, AcquireCall call) {
+        if (currentSession.isUsing(call.name()) || localHolds.isReliedOn(call.name())) {
             boolean unused = outage.fail(call);
         } else {
             localHolds.grant(call);
@@ -148,7 +144,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
 
     @Override
     public void unserved() {
-        outage.begin(this::outageDeclared);
+        outage.begin(this::onOutageDeclared);
     }
 
     @Override
@@ -158,7 +154,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
 
     @Override
     public void holdLost(Hold hold) {
-        localHolds.remember(hold);
+        localHolds.rememberLostHold(hold);
     }
 
     @Override
@@ -172,29 +168,30 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     }
 
     /** Refuses or locally serves the calls whose policy is not to wait out an outage. */
-    private void outageDeclared() {
-        failWaiting(outage::refuse);
-        ClientSession current = keeper.session();
-        if (current == null) {
+    private void onOutageDeclared() {
+        failWaiting(outage::refuseIfRequired);
+        ClientSession currentSession = keeper.session();
+        if (currentSession == null) {
             return;
         }
         List<AcquireCall> localCalls =
-                current.waitingCalls().stream().filter(outage::isLocal).toList();
+                currentSession.waitingCalls().stream().filter(outage::requiresLocalHold).toList();
         // The cluster may still grant an acquire that was sent, so it cannot be served locally.
         localCalls.stream().filter(AcquireCall::wasSent).forEach(outage::fail);
-        localCalls.forEach(current::giveUp);
+        localCalls.forEach(currentSession::giveUp);
         localCalls.stream().filter(call -> !call.wasSent()).forEach(this::submit);
     }
 
-    /**
-     * @param tryFail decides whether to fail a call, and returns true if it has failed the call
-     */
+    /** Offers each waiting call to {@code tryFail}, and cancels the calls that were failed.
+ *
+ * @param tryFail decides whether to fail a call, and returns true if it has failed the call
+      */
     private void failWaiting(Predicate<AcquireCall> tryFail) {
-        ClientSession current = keeper.session();
-        if (current != null) {
-            current.waitingCalls().stream().filter(tryFail).forEach(this::giveUp);
+        ClientSession currentSession = keeper.session();
+        if (currentSession != null) {
+            currentSession.waitingCalls().stream().filter(tryFail).forEach(this::giveUp);
         }
-        localHolds.waiting().stream().filter(tryFail).forEach(this::giveUp);
+        localHolds.waitingCalls().stream().filter(tryFail).forEach(this::giveUp);
     }
 
     // -- closing
@@ -212,35 +209,32 @@ public final class AcquireRouter implements SessionKeeper.Owner {
             stage = Stage.DRAINING;
         }
         failWaiting(call -> !admits(call) && call.fail(Errors::closed));
-        ClientSession current = keeper.session();
-        if (current != null) {
-            current.cache().evictAll();
+        ClientSession currentSession = keeper.session();
+        if (currentSession != null) {
+            currentSession.cache().evictAll();
         }
     }
 
-    /**
-     * Refuses all further acquires, and cancels take-ups that are under way: closing the session
-     * would release the holds that they took up, whereas a cancel leaves those holds detached.
-     * Closing would also release a hold that is being detached.
-     *
-     * @return true once every such cancel and every detach has been answered
-     */
+    /** Keeps reservations (detached holds) from being released when the session closes. Refuses all further acquires, and cancels those that are taking over a detached hold, so that the hold stays detached. Detaches in flight must also finish before the session closes.
+ *
+ * @return true once every such cancel and every detach has been answered
+      */
     public boolean settleReservations() {
         stage = Stage.CLOSING;
-        ClientSession current = keeper.session();
-        if (current == null) {
+        ClientSession currentSession = keeper.session();
+        if (currentSession == null) {
             return true;
         }
-        current.cancelTakeUps();
-        return !current.isReserving();
+        currentSession.cancelTakeUps();
+        return !currentSession.isReserving();
     }
 
     /** Whether nothing is held and no release or command is under way. */
     public boolean isIdle() {
-        ClientSession current = keeper.session();
+        ClientSession currentSession = keeper.session();
         return unfinishedWork.get() == 0
                 && localHolds.isIdle()
-                && (current == null || current.isIdle());
+                && (currentSession == null || currentSession.isIdle());
     }
 
     /** Ends all holds and the session; see {@link SessionKeeper#close}. */

@@ -23,13 +23,13 @@ import java.util.function.Function;
 public final class AsyncAcquires {
     private final ClientContext context;
     private final Loop loop;
-    private final AcquireHandover handover;
+    private final AcquireSubmitter submitter;
     private final HoldCalls holds;
 
-    AsyncAcquires(ClientContext context, AcquireHandover handover, HoldCalls holds) {
+    AsyncAcquires(ClientContext context, AcquireSubmitter submitter, HoldCalls holds) {
         this.context = context;
         this.loop = context.loop();
-        this.handover = handover;
+        this.submitter = submitter;
         this.holds = holds;
     }
 
@@ -40,7 +40,7 @@ public final class AsyncAcquires {
                         future,
                         grant ->
                                 grant.orElseThrow(
-                                        () -> AcquireHandover.endedEarly(spec.lock().name())));
+                                        () -> AcquireSubmitter.expiredBeforeDelivery(spec.lock().name())));
         call.start(spec, WaitMode.UNLIMITED, null);
         return future;
     }
@@ -51,7 +51,7 @@ public final class AsyncAcquires {
         if (timeoutNanos > 0) {
             call.start(
                     spec,
-                    handover.waitModeFor(timeoutNanos),
+                    submitter.waitModeFor(timeoutNanos),
                     new AcquireCall.Timeout(Durations.deadline(loop, timeoutNanos), null));
         } else {
             call.start(
@@ -66,7 +66,7 @@ public final class AsyncAcquires {
         CompletableFuture<Void> unused = grant.releaseAsync();
     }
 
-    /** Connects a future with an acquire: whichever is settled first settles the other. */
+    /** Connects a future with an acquire: the acquire's result completes the future, and completing the future first cancels the acquire. */
     private final class AsyncCall<T> {
         private final AcquireFuture<T> future;
         private final Function<Optional<LockGrant>, T> toResult;
@@ -87,19 +87,19 @@ public final class AsyncAcquires {
 
         void start(AcquireSpec spec, WaitMode waitMode, AcquireCall.@Nullable Timeout timeout) {
             span = context.settings().tracing().startWait(spec.lock());
-            AcquireCall call = handover.newCall(spec, waitMode, promise, timeout);
+            AcquireCall call = submitter.newCall(spec, waitMode, promise, timeout);
             if (timeout != null) {
-                handover.failOnOutageIfRequested(
+                submitter.failOnOutageIfRequested(
                         call, Math.max(0, timeout.deadlineNanos() - loop.nanoTime()));
             }
             // Also runs when the user completes the future, by cancel() or otherwise.
             CompletableFuture<T> unused =
                     future.whenComplete(
                             (any, thrown) -> {
-                                handover.giveUp(call, ClientMetrics.Outcome.CANCELLED);
+                                submitter.giveUp(call, ClientMetrics.Outcome.CANCELLED);
                                 span.end(ClientMetrics.Outcome.CANCELLED);
                             });
-            handover.submit(call);
+            submitter.submit(call);
         }
 
         private void onSettled() {
@@ -119,13 +119,13 @@ public final class AsyncAcquires {
             Optional<LockGrant> grant;
             T value;
             try {
-                grant = AcquireHandover.stillHeld(promise).map(HeldGrant.factory(holds));
+                grant = AcquireSubmitter.liveHoldOf(promise).map(HeldGrant.factory(holds));
                 value = toResult.apply(grant);
             } catch (RuntimeException failure) {
                 fail(failure);
                 return;
             } catch (OutOfMemoryError outOfMemory) {
-                fail(holds.giveUpSession(outOfMemory));
+                fail(holds.abandonSession(outOfMemory));
                 return;
             }
             span.end(
@@ -134,8 +134,9 @@ public final class AsyncAcquires {
                             : ClientMetrics.Outcome.ACQUIRED);
             if (grant.isEmpty()) {
                 future.complete(value);
-            } else if (!handover.nesting()
-                    .within(promise.get().orElseThrow(), () -> future.complete(value))) {
+            } else if (!submitter.nesting()
+                    .runNestedIn(promise.get().orElseThrow(), () -> future.complete(value))) {
+                // The user completed or cancelled the future first, so nobody gets the grant.
                 releaseUnwanted(grant.get());
             }
         }

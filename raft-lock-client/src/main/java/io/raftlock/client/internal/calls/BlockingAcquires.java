@@ -20,23 +20,24 @@ import java.util.concurrent.RejectedExecutionException;
 public final class BlockingAcquires {
     private final ClientContext context;
     private final Loop loop;
-    private final AcquireHandover handover;
+    private final AcquireSubmitter submitter;
     private final HoldCalls holds;
 
-    BlockingAcquires(ClientContext context, AcquireHandover handover, HoldCalls holds) {
+    BlockingAcquires(ClientContext context, AcquireSubmitter submitter, HoldCalls holds) {
         this.context = context;
         this.loop = context.loop();
-        this.handover = handover;
+        this.submitter = submitter;
         this.holds = holds;
     }
 
-    /** Takes up a detached hold. Returns empty if it has expired or was already taken up. */
+    /** Takes up a detached hold, making the caller its new owner. Returns empty if it has expired or was already taken up. */
     public Optional<LockGrant> takeUp(AcquireSpec spec) {
         AcquireCall call = attemptOnce(spec);
         Optional<Hold> hold = receiveHold(call);
         if (hold.isEmpty() && call.promise().get().isPresent()) {
-            // The hold's time limit passed before this thread ran. A cancel detaches it again.
-            handover.cancel(call);
+            // The time limit passed before this thread received the hold. Cancelling the acquire
+            // returns the hold to its detached state.
+            submitter.cancel(call);
         }
         return hold.map(HeldGrant.factory(holds));
     }
@@ -52,7 +53,7 @@ public final class BlockingAcquires {
     public Hold acquireInterruptibly(AcquireSpec spec) throws InterruptedException {
         AcquireCall call = submit(spec, WaitMode.UNLIMITED);
         call.promise().awaitInterruptibly(loop, Durations.deadline(loop, Long.MAX_VALUE));
-        if (handover.giveUp(call, ClientMetrics.Outcome.CANCELLED)) {
+        if (submitter.giveUp(call, ClientMetrics.Outcome.CANCELLED)) {
             throw new InterruptedException();
         }
         return requireHold(call);
@@ -63,11 +64,11 @@ public final class BlockingAcquires {
         return receiveHold(attemptOnce(spec));
     }
 
-    /** Submits an acquire that does not queue, and returns it once it is settled. */
+    /** Submits an acquire that does not queue, and returns the call once it has a result. */
     private AcquireCall attemptOnce(AcquireSpec spec) {
         AcquireCall call = submit(spec, WaitMode.NONE);
         call.promise().await(loop, context.requestDeadline());
-        if (handover.giveUp(call, ClientMetrics.Outcome.FAILED)) {
+        if (submitter.giveUp(call, ClientMetrics.Outcome.FAILED)) {
             throw context.unavailable();
         }
         return call;
@@ -83,20 +84,20 @@ public final class BlockingAcquires {
         long deadline = Durations.deadline(loop, timeoutNanos);
         loop.requireOffLoop();
         AcquireCall call =
-                handover.newCall(
+                submitter.newCall(
                         spec,
-                        handover.waitModeFor(timeoutNanos),
+                        submitter.waitModeFor(timeoutNanos),
                         CallPromise.forThisThread(loop),
                         null);
-        handover.failOnOutageIfRequested(call, timeoutNanos);
+        submitter.failOnOutageIfRequested(call, timeoutNanos);
 
-        handover.submit(call);
+        submitter.submit(call);
         call.promise().awaitInterruptibly(loop, deadline);
         if (!call.promise().isSettled() && loop.nanoTime() - deadline >= 0) {
             awaitFirstAnswer(call, deadline);
         }
         boolean isInterrupted = loop.nanoTime() - deadline < 0;
-        if (!handover.giveUp(
+        if (!submitter.giveUp(
                 call,
                 isInterrupted ? ClientMetrics.Outcome.CANCELLED : ClientMetrics.Outcome.TIMEOUT)) {
             return receiveHold(call);
@@ -125,23 +126,23 @@ public final class BlockingAcquires {
 
     private Optional<Hold> receiveHold(AcquireCall call) {
         try {
-            Optional<Hold> hold = AcquireHandover.stillHeld(call.promise());
-            hold.ifPresent(handover.nesting()::acquired);
+            Optional<Hold> hold = AcquireSubmitter.liveHoldOf(call.promise());
+            hold.ifPresent(submitter.nesting()::push);
             return hold;
         } catch (OutOfMemoryError outOfMemory) {
-            throw holds.giveUpSession(outOfMemory);
+            throw holds.abandonSession(outOfMemory);
         }
     }
 
     private Hold requireHold(AcquireCall call) {
-        return receiveHold(call).orElseThrow(() -> AcquireHandover.endedEarly(call.name()));
+        return receiveHold(call).orElseThrow(() -> AcquireSubmitter.expiredBeforeDelivery(call.name()));
     }
 
     private AcquireCall submit(AcquireSpec spec, WaitMode waitMode) {
         loop.requireOffLoop();
-        AcquireCall call = handover.newCall(spec, waitMode, CallPromise.forThisThread(loop), null);
+        AcquireCall call = submitter.newCall(spec, waitMode, CallPromise.forThisThread(loop), null);
 
-        handover.submit(call);
+        submitter.submit(call);
         return call;
     }
 }

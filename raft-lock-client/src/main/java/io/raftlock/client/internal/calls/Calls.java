@@ -12,12 +12,12 @@ public record Calls(
         Queries queries,
         Commands commands) {
     public static Calls of(ClientContext context, AcquireRouter router, WatchedHolds watchedHolds) {
-        AcquireHandover handover = new AcquireHandover(context, router);
+        AcquireSubmitter submitter = new AcquireSubmitter(context, router);
         HoldCalls holds = new HoldCalls(context, router, watchedHolds);
         return new Calls(
                 context,
-                new BlockingAcquires(context, handover, holds),
-                new AsyncAcquires(context, handover, holds),
+                new BlockingAcquires(context, submitter, holds),
+                new AsyncAcquires(context, submitter, holds),
                 holds,
                 new Queries(context, router),
                 new Commands(context, router));

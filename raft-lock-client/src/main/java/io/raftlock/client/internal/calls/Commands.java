@@ -43,7 +43,7 @@ public final class Commands {
         return requireAccepted(name, sendAndWait(name, request));
     }
 
-    /** As {@link #run}, for a command that sets a lifetime. */
+    /** As {@link #run}, for a command that sets a lifetime, which older clusters do not support. */
     public Response runWithLifetime(LockName name, CommandCall.Factory request) {
         return requireAccepted(
                 name, requireSupported("set a lifetime for", name, sendAndWait(name, request)));

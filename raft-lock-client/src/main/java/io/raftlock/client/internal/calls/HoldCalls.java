@@ -42,7 +42,7 @@ public final class HoldCalls {
         this.callbacks = context.callbacks();
     }
 
-    /** See {@link Hold#lost}. */
+    /** Returns {@link Hold#lost}, and has the loss reported even if the loop stalls. */
     CompletionStage<LossReason> lost(Hold hold) {
         watchedHolds.add(hold);
         return hold.lost();
@@ -52,13 +52,13 @@ public final class HoldCalls {
         loop.execute(() -> router.keeper().giveUpLease());
     }
 
-    /** See {@link Loop#requireOffLoop}. */
+    /** Throws if called on the loop, which must not block; see {@link Loop#requireOffLoop}. */
     void requireOffLoop() {
         loop.requireOffLoop();
     }
 
     /**
-     * Releases the hold and, unless its options say otherwise, waits for the response or the end of
+     * Releases the hold and, unless the release is asynchronous or the lock stays cached, waits for the response or the end of
      * the session.
      *
      * @throws LockLostException if the hold had already ended
@@ -67,7 +67,7 @@ public final class HoldCalls {
         try {
             releaseAndWait(hold);
         } catch (OutOfMemoryError outOfMemory) {
-            throw giveUpSession(outOfMemory);
+            throw abandonSession(outOfMemory);
         }
     }
 
@@ -75,7 +75,7 @@ public final class HoldCalls {
      * Abandons the session, and returns the given error. If memory runs out while a hold passes
      * between the loop and its owner, nobody can release the hold, so it must end with the session.
      */
-    OutOfMemoryError giveUpSession(OutOfMemoryError cause) {
+    OutOfMemoryError abandonSession(OutOfMemoryError cause) {
         loop.generation().fail(cause);
         return cause;
     }
@@ -125,7 +125,7 @@ public final class HoldCalls {
         try {
             return startRelease(hold);
         } catch (OutOfMemoryError outOfMemory) {
-            throw giveUpSession(outOfMemory);
+            throw abandonSession(outOfMemory);
         }
     }
 
@@ -139,7 +139,7 @@ public final class HoldCalls {
     }
 
     /**
-     * Ends the hold, but leaves the lock reserved.
+     * Ends the hold, but leaves the lock reserved for another owner to take over.
      *
      * @throws LockLostException if the hold had already ended
      */
@@ -159,11 +159,11 @@ public final class HoldCalls {
     }
 
     /** Checks that the hold can be detached, and returns the duration of its reservation. */
-    static long reservedMillis(Hold hold, Duration longest) {
+    static long reservedMillis(Hold hold, Duration maxDuration) {
         if (!hold.isSingleMutex()) {
             throw new IllegalArgumentException("only a single mutex can be detached");
         }
-        return Durations.holdMillis("the duration of a detached hold", longest);
+        return Durations.holdMillis("the duration of a detached hold", maxDuration);
     }
 
     private long newSecret() {
@@ -184,7 +184,7 @@ public final class HoldCalls {
             return true;
         }
         LossReason reason = hold.lossReason();
-        promise.fail(() -> lostOrReleased(hold, reason));
+        promise.fail(() -> alreadyEndedException(hold, reason));
         return false;
     }
 
@@ -210,7 +210,7 @@ public final class HoldCalls {
         }
     }
 
-    private static RuntimeException lostOrReleased(Hold hold, @Nullable LossReason reason) {
+    private static RuntimeException alreadyEndedException(Hold hold, @Nullable LossReason reason) {
         return hold.lostException(reason == null ? LossReason.NO_LONGER_HELD : reason);
     }
 

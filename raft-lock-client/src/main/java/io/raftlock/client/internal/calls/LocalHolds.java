@@ -24,21 +24,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The holds that this client has granted locally because the cluster was unreachable. They exclude
- * only its own callers. Owned by the loop.
+ * The holds that this client has granted locally because the cluster was unreachable. They provide mutual exclusion only among this client's callers. Owned by the loop.
  */
 final class LocalHolds implements Lender {
     private static final int MIN_PRUNE_THRESHOLD = 100;
 
     private final Loop loop;
     private final Callbacks callbacks;
-    private final Consumer<AcquireCall> submit;
+    private final Consumer<AcquireCall> resubmit;
     private final Map<LockName, Hold> holds = new HashMap<>();
 
     /** The calls that wait for locally held locks, whatever their own policy for outages. */
     private final Set<AcquireCall> waiters = new LinkedHashSet<>();
 
-    /** Holds granted by the cluster that are lost, but that their threads may still rely on. */
+    /** Lost holds whose threads may not have noticed the loss yet. */
     private final List<Hold> lostHolds = new ArrayList<>();
 
     private int pruneThreshold = MIN_PRUNE_THRESHOLD;
@@ -49,13 +48,14 @@ final class LocalHolds implements Lender {
      */
     private @Nullable AcquireCall callBeingGranted;
 
-    /**
-     * @param submit resubmits a call that has waited for a local hold
-     */
-    LocalHolds(Loop loop, Callbacks callbacks, Consumer<AcquireCall> submit) {
+    /** Creates an empty set of local holds.
+ *
+ * @param resubmit resubmits a call that has waited for a local hold
+      */
+    LocalHolds(Loop loop, Callbacks callbacks, Consumer<AcquireCall> resubmit) {
         this.loop = loop;
         this.callbacks = callbacks;
-        this.submit = submit;
+        this.resubmit = resubmit;
     }
 
     /**
@@ -75,8 +75,8 @@ final class LocalHolds implements Lender {
         return true;
     }
 
-    /** Returns the calls that wait. */
-    List<AcquireCall> waiting() {
+    
+    List<AcquireCall> waitingCalls() {
         return List.copyOf(waiters);
     }
 
@@ -89,7 +89,7 @@ final class LocalHolds implements Lender {
         return holds.isEmpty();
     }
 
-    /** Grants the lock, which no thread of this client holds or may rely on. */
+    /** Grants the lock. Requires that no thread of this client holds it, or has lost it without noticing. */
     void grant(AcquireCall call) {
         long maxHoldMillis = call.lock().maxHoldMillis();
         Long deadline =
@@ -104,20 +104,20 @@ final class LocalHolds implements Lender {
         if (isDelivered) {
             hold.startTimer();
         } else {
-            end(hold);
+            removeAndResubmitWaiters(hold);
         }
     }
 
-    private void end(Hold hold) {
+    private void removeAndResubmitWaiters(Hold hold) {
         holds.remove(hold.name());
-        List<AcquireCall> calls = waiting();
+        List<AcquireCall> calls = waitingCalls();
         waiters.clear();
         calls.forEach(call -> call.setBehindLocalHold(false));
-        calls.forEach(submit);
+        calls.forEach(resubmit);
     }
 
     /** Remembers a lost hold while its thread may be unaware of the loss. */
-    void remember(Hold lostHold) {
+    void rememberLostHold(Hold lostHold) {
         if (lostHolds.size() >= pruneThreshold) {
             lostHolds.removeIf(hold -> !hold.isReliedOn());
             pruneThreshold = MIN_PRUNE_THRESHOLD + 2 * lostHolds.size();
@@ -151,11 +151,11 @@ final class LocalHolds implements Lender {
     void close() {
         List.copyOf(holds.values()).forEach(hold -> hold.lose(LossReason.CLIENT_CLOSED, callbacks));
         holds.clear();
-        waiting().forEach(call -> call.fail(Errors::closed));
+        waitingCalls().forEach(call -> call.fail(Errors::closed));
         waiters.clear();
     }
 
-    // -- as the lender of its holds
+    // -- Lender: local holds depend on no lease
 
     @Override
     public boolean isLeaseLive(long nowNanos) {
@@ -181,8 +181,8 @@ final class LocalHolds implements Lender {
     public void holdEnded(Hold hold, LossReason reason) {
         if (holds.get(hold.name()) == hold) {
             hold.lose(reason, callbacks);
-            remember(hold);
-            end(hold);
+            rememberLostHold(hold);
+            removeAndResubmitWaiters(hold);
         }
     }
 
@@ -190,7 +190,7 @@ final class LocalHolds implements Lender {
         Hold hold = call.hold();
         hold.cancelTimer();
         if (holds.get(hold.name()) == hold) {
-            end(hold);
+            removeAndResubmitWaiters(hold);
         }
         call.promise().complete(hold);
     }

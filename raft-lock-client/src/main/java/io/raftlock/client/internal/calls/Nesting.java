@@ -11,23 +11,21 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tracks each thread's nested holds, so that its acquires can bypass lock sets that are waiting for
- * the thread; see {@link ExtraTerm#NESTED_IN}. For use by any thread.
+ * Tracks each thread's nested holds, so that the thread's further acquires can bypass queued lock sets that need a lock it already holds; see {@link ExtraTerm#NESTED_IN}. For use by any thread.
  *
  * <p>A hold counts only while all enclosing holds last. A thread that keeps acquiring grants and
  * passing them on therefore cannot bypass a waiting lock set forever.
  */
 final class Nesting {
     /**
-     * Each thread's holds, outermost first. A hold that remains after a call returns is kept in a
-     * {@link WeakReference}, because a thread may outlive the client and the application.
+     * Each thread's holds, outermost first. An entry is a {@link Hold} during {@link #runNestedIn}, and otherwise a {@link WeakReference} to one, because a thread may outlive the client and the application.
      */
     private final ThreadLocal<List<Object>> stacks = ThreadLocal.withInitial(ArrayList::new);
 
     /**
      * Tells the call which hold it is nested in, unless the cluster can infer that from the owner.
      */
-    void begin(AcquireCall call) {
+    void setEnclosingHold(AcquireCall call) {
         List<Object> stack = stacks.get();
         Hold innermost = null;
         boolean hasOtherOwner = false;
@@ -48,8 +46,8 @@ final class Nesting {
         }
     }
 
-    /** Runs the dependents of a grant's future, whose acquires are nested in that grant. */
-    boolean within(Hold hold, BooleanSupplier dependents) {
+    /** Runs the dependent stages of an acquire's future, and treats any acquires that they make as nested in the given hold. */
+    boolean runNestedIn(Hold hold, BooleanSupplier dependents) {
         List<Object> stack = stacks.get();
 
         stack.add(hold);
@@ -60,7 +58,7 @@ final class Nesting {
         }
     }
 
-    void acquired(Hold hold) {
+    void push(Hold hold) {
         List<Object> stack = stacks.get();
         if (hasRoom(stack)) {
             stack.add(new WeakReference<>(hold));

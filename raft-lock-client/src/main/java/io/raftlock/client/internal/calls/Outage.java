@@ -21,14 +21,15 @@ final class Outage {
     private final long toleranceNanos;
 
     private Loop.Timer timer = Loop.Timer.NONE;
-    private long sinceNanos;
+    private long startNanos;
     private boolean hasBegun;
     private boolean isDeclared;
     private boolean hasRefused;
 
-    /**
-     * @param tolerance how long an outage lasts before it is declared
-     */
+    /** Creates a tracker with no outage in progress.
+ *
+ * @param tolerance how long an outage lasts before it is declared
+      */
     Outage(Loop loop, Endpoints endpoints, Duration tolerance) {
         this.loop = loop;
         this.endpoints = endpoints;
@@ -44,7 +45,7 @@ final class Outage {
     void begin(Runnable whenDeclared) {
         if (!hasBegun) {
             hasBegun = true;
-            sinceNanos = loop.nanoTime();
+            startNanos = loop.nanoTime();
             timer =
                     loop.schedule(
                             () -> {
@@ -64,7 +65,7 @@ final class Outage {
     }
 
     /** Whether the call may wait for the cluster. */
-    boolean letsWait(AcquireCall call) {
+    boolean allowsWaiting(AcquireCall call) {
         return !isDeclared || call.spec().whenUnavailable() == UnavailablePolicy.WAIT;
     }
 
@@ -72,10 +73,10 @@ final class Outage {
      * Whether the call must fall back to a local hold. A fallback counts as a refusal for {@link
      * #hasRefused}.
      */
-    boolean isLocal(AcquireCall call) {
-        boolean isLocal = isDeclared && call.spec().whenUnavailable() == UnavailablePolicy.LOCAL;
-        hasRefused |= isLocal;
-        return isLocal;
+    boolean requiresLocalHold(AcquireCall call) {
+        boolean requiresLocalHold = isDeclared && call.spec().whenUnavailable() == UnavailablePolicy.LOCAL;
+        hasRefused |= requiresLocalHold;
+        return requiresLocalHold;
     }
 
     /**
@@ -83,7 +84,7 @@ final class Outage {
      *
      * @return whether it failed
      */
-    boolean refuse(AcquireCall call) {
+    boolean refuseIfRequired(AcquireCall call) {
         return isDeclared
                 && call.spec().whenUnavailable() == UnavailablePolicy.REFUSE
                 && fail(call);
@@ -92,14 +93,13 @@ final class Outage {
     /** Fails the call because the cluster is unreachable. */
     boolean fail(AcquireCall call) {
         hasRefused = true;
-        long millis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sinceNanos);
+        long millis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startNanos);
         String failures = endpoints.failures();
         return call.fail(() -> Errors.unavailable(Duration.ofMillis(millis), failures));
     }
 
     /**
-     * Whether a call was refused during this outage, in which case the client must detect the end
-     * of the outage.
+     * Whether a call was refused during this outage, in which case the client must keep trying to open a session, so that it notices when the outage ends.
      */
     boolean hasRefused() {
         return hasRefused;

@@ -55,7 +55,7 @@ public final class Queries {
         }
     }
 
-    /** Asks for the holder of the lock, regardless of interrupts; empty if there is none. */
+    /** Returns the holder of the lock, or empty if there is none. Not interruptible. */
     public Optional<LockInfo> describe(LockName name) {
         return runQuery(DescribeCalls.holder(name, CallPromise.forThisThread(loop)));
     }
@@ -79,7 +79,7 @@ public final class Queries {
                         CallPromise.forThisThread(loop)));
     }
 
-    /** Returns how long the cluster took to answer, regardless of interrupts. */
+    /** Returns how long the cluster takes to answer a query. Not interruptible. */
     public Duration ping(Duration timeout) {
         long start = loop.nanoTime();
         DescribeCalls.DescribeCall<LockInfo> call =

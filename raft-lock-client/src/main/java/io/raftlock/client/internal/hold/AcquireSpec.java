@@ -28,8 +28,8 @@ import java.util.Objects;
  * @param asyncRelease whether the release returns without waiting for the cluster
  * @param handOff the limit on passing the cached lock among this client's callers; {@link
  *     HandOffLimit#NONE} unless the caller may wait in a queue inside the client
- * @param detached the detached hold to take up, or null for an ordinary acquire
- * @param inUse the request numbers of the acquires whose cached locks the owner is using
+ * @param detached the {@link DetachedHold} to take over, or null for an ordinary acquire
+ * @param inUse the cached locks that the owner is using, each identified by the request number of its acquire
  * @param readHold the read hold that the owner is upgrading, or null
  */
 public record AcquireSpec(
@@ -69,7 +69,7 @@ public record AcquireSpec(
             values.handOff.requireCaching(cacheFor);
         }
         long cacheNanos = values.isCacheable() && lock.isSingleMutex() ? cacheFor.toNanos() : 0;
-        // Only the cluster can report a queue position.
+        // A caller that wants its queue position must wait in the cluster, which reports it.
         HandOffLimit handOff =
                 cacheNanos > 0 && values.onProgress == null
                         ? Objects.requireNonNullElse(values.handOff, client.handOff())
@@ -103,8 +103,8 @@ public record AcquireSpec(
      * Adapts this acquire for a thread that holds other locks. Such a thread must wait in the
      * cluster, where deadlocks are detected.
      */
-    public AcquireSpec whileHolding(List<Long> cachedInUse, @Nullable Hold read) {
-        return cachedInUse.isEmpty() && read == null && !handOff.isEnabled()
+    public AcquireSpec whileHolding(List<Long> cachedInUse, @Nullable Hold upgradedHold) {
+        return cachedInUse.isEmpty() && upgradedHold == null && !handOff.isEnabled()
                 ? this
                 : new AcquireSpec(
                         lock,
@@ -115,7 +115,7 @@ public record AcquireSpec(
                         HandOffLimit.NONE,
                         detached,
                         cachedInUse,
-                        read);
+                        upgradedHold);
     }
 
     /**
@@ -125,7 +125,7 @@ public record AcquireSpec(
     public AcquireSpec proxy(long owner) {
         OptionValues values = new OptionValues();
         values.extras = ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1);
-        // Metrics and long-wait warnings cover the callers' waits instead.
+        // Exempts the proxy from wait metrics and long-wait warnings, which cover its callers.
         values.isPatient = true;
         return new AcquireSpec(
                 new LockRequest(lock.name(), owner, 0, lock.metadata()),
@@ -140,7 +140,7 @@ public record AcquireSpec(
     }
 
     /**
-     * Adapts this acquire to take up a detached hold. Only the cluster can grant such an acquire,
+     * Returns a copy that <i>takes up</i> a detached hold: the caller becomes its new owner. Only the cluster can grant such an acquire,
      * so {@link UnavailablePolicy#LOCAL} is treated as {@link UnavailablePolicy#REFUSE}.
      */
     public AcquireSpec takingUp(DetachedHold hold) {
@@ -157,10 +157,7 @@ public record AcquireSpec(
                 readHold);
     }
 
-    /**
-     * Adapts this acquire for an election candidate, which may wait indefinitely. Its release is
-     * synchronous.
-     */
+    /** Returns a <i>patient</i> copy: one that is expected to wait indefinitely, as an election candidate does, and so is exempt from wait metrics and long-wait warnings. The lock is not cached, and is released synchronously. */
     public AcquireSpec patient() {
         return new AcquireSpec(
                 lock,

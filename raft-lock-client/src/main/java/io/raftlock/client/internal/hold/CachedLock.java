@@ -25,7 +25,7 @@ public final class CachedLock {
     private final ClientMetrics metrics;
 
     /** Owned by the loop. */
-    private Loop.Timer timer = Loop.Timer.NONE;
+    private Loop.Timer expiryTimer = Loop.Timer.NONE;
 
     // Guarded by this.
     private final SpareTokens tokens;
@@ -40,6 +40,7 @@ public final class CachedLock {
     /** When this client learned that another client is waiting, or null. */
     private @Nullable Long recalledNanos;
 
+    /** The number of uses that have begun since the first {@linkplain #recall recall}. */
     private int turnsSinceRecall;
 
     /** How long the lock stays cached after the current use. */
@@ -49,7 +50,7 @@ public final class CachedLock {
     private long expiryNanos;
 
     /** The time by which the loop will check for expiry, or null if no check is scheduled. */
-    private @Nullable Long checkNanos;
+    private @Nullable Long nextCheckNanos;
 
     /** The cache that the lock is in. Called on the loop. */
     public interface Owner {
@@ -77,7 +78,7 @@ public final class CachedLock {
         this.metrics = metrics;
     }
 
-    /** Returns the hold as the cluster knows it, which spans all uses. */
+    /** Returns the hold that the cluster granted, which spans all uses. */
     public Hold granted() {
         return clusterHold;
     }
@@ -89,10 +90,10 @@ public final class CachedLock {
 
     /** Begins the use for which the cluster has granted the lock. */
     public Hold firstUse(AcquireSpec spec) {
-        return begin(spec, clusterHold.token());
+        return beginUse(spec, clusterHold.token());
     }
 
-    private synchronized Hold begin(AcquireSpec spec, FencingToken token) {
+    private synchronized Hold beginUse(AcquireSpec spec, FencingToken token) {
         Hold hold = new Hold(this, token);
         hold.measure(metrics);
         cacheNanos = spec.cacheNanos();
@@ -102,10 +103,10 @@ public final class CachedLock {
 
     /** Begins another use. Returns null if the cache cannot serve the acquire now. */
     public @Nullable Hold take(AcquireSpec spec, long nowNanos) {
-        return beginIf(() -> isFreeFor(spec, nowNanos), spec);
+        return beginUseIf(() -> isFreeFor(spec, nowNanos), spec);
     }
 
-    /** Whether the first caller in the local queue may have the unused lock. */
+    /** Whether the first caller in the local queue may take the lock now. After a {@linkplain #recall recall}, the caller's hand-off limit applies. */
     public synchronized boolean mayHandOffTo(AcquireSpec spec, long nowNanos) {
         return isIdleAndCompatible(spec)
                 && (recalledNanos == null
@@ -113,21 +114,21 @@ public final class CachedLock {
     }
 
     /**
-     * Begins a use for a caller that passed {@link #mayHandOffTo}. Returns null if no token is
+     * Begins a use for a queued caller, after {@link #mayHandOffTo} has returned true. Returns null if no token is
      * left. Loop thread.
      */
     public @Nullable Hold handOff(AcquireSpec spec) {
-        return beginIf(() -> isIdleAndCompatible(spec), spec);
+        return beginUseIf(() -> isIdleAndCompatible(spec), spec);
     }
 
-    private @Nullable Hold beginIf(BooleanSupplier isFree, AcquireSpec spec) {
+    private @Nullable Hold beginUseIf(BooleanSupplier isFree, AcquireSpec spec) {
         Hold hold;
         boolean needsTokens;
         synchronized (this) {
             if (!isFree.getAsBoolean() || tokens.isEmpty()) {
                 return null;
             }
-            hold = begin(spec, tokens.take());
+            hold = beginUse(spec, tokens.take());
             turnsSinceRecall += recalledNanos == null ? 0 : 1;
             needsTokens = tokens.startRenewal();
         }
@@ -189,11 +190,11 @@ public final class CachedLock {
 
     /** Adds the next range of tokens. Returns false if the range has no new tokens. */
     public synchronized boolean renewed(Response.Grant range) {
-        return tokens.renewed(range);
+        return tokens.addRange(range);
     }
 
     /**
-     * Ends the current use and keeps the lock cached. Returns false if it must be released to the
+     * Ends the current use and keeps the lock cached. Returns false if the lock must be released to the
      * cluster instead.
      */
     public boolean keep() {
@@ -208,9 +209,9 @@ public final class CachedLock {
             currentUse = null;
             hasWaiters = hasWaiters();
             expiryNanos = now + cacheNanos;
-            needsCheck = checkNanos == null || expiryNanos - checkNanos < 0;
+            needsCheck = nextCheckNanos == null || expiryNanos - nextCheckNanos < 0;
             if (needsCheck) {
-                checkNanos = expiryNanos;
+                nextCheckNanos = expiryNanos;
             }
         }
         if (hasWaiters) {
@@ -223,18 +224,18 @@ public final class CachedLock {
     }
 
     private void checkExpiry() {
-        timer.cancel();
+        expiryTimer.cancel();
         long leftNanos;
         synchronized (this) {
             if (isEvicted || currentUse != null) {
-                checkNanos = null;
+                nextCheckNanos = null;
                 return;
             }
-            checkNanos = expiryNanos;
+            nextCheckNanos = expiryNanos;
             leftNanos = expiryNanos - loop.nanoTime();
         }
         if (leftNanos > 0) {
-            timer = loop.schedule(this::checkExpiry, leftNanos);
+            expiryTimer = loop.schedule(this::checkExpiry, leftNanos);
         } else {
             cache.evict(clusterHold.number());
         }
@@ -246,7 +247,7 @@ public final class CachedLock {
      * @return the current use, whose release goes to the cluster, or null if there is none
      */
     public synchronized @Nullable Hold evict() {
-        timer.cancel();
+        expiryTimer.cancel();
         isEvicted = true;
         if (currentUse == null) {
             metrics.cached(-1);
@@ -258,7 +259,7 @@ public final class CachedLock {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException closed) {
-            // The lock has ended with the session.
+            // The client is closed, and the hold has ended with its session.
         }
     }
 }

@@ -40,23 +40,24 @@ public final class Hold {
 
     // Preallocated, so that a deadline can be noticed on a full heap.
     private static final State.Ended TIMED_OUT = new State.Ended(LossReason.MAX_HOLD_REACHED);
-    private static final State.Ended FORCED_OUT = new State.Ended(LossReason.FORCED);
+    private static final State.Ended FORCE_RELEASED = new State.Ended(LossReason.FORCED);
 
     private final LockRequest lock;
     private final long number;
 
-    /** Null if the cluster has not granted the lock. */
+    /** Null for a local hold, which the client granted itself during an outage. */
     private final @Nullable FencingToken token;
 
     /** The cached lock that this hold uses, or null if the acquire did not ask for caching. */
     private final @Nullable CachedLock cached;
 
     private final Loop loop;
+    /** The source of this hold: a session or, for a local hold, the client itself. */
     private final Lender lender;
     private final AtomicReference<State> state;
     private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
     private final CompletableFuture<String> releaseRequested = new CompletableFuture<>();
-    private Loop.Timer timer = Loop.Timer.NONE;
+    private Loop.Timer deadlineTimer = Loop.Timer.NONE;
 
     /**
      * The end of the revocation grace period, or null if there is no forced release. Written by the
@@ -80,23 +81,29 @@ public final class Hold {
     /** The state of a hold. Once ended, it is never held again. */
     private sealed interface State {
         /**
-         * @param deadlineNanos when the hold expires, or null if it has no limit
-         * @param atDeadline the loss reason to report at the deadline
+         * The hold is in effect.
+ *
+ * @param deadlineNanos when the hold expires, or null if it has no limit
+         * @param expiryReason the loss reason to report at the deadline
          */
-        record Held(@Nullable Long deadlineNanos, LossReason atDeadline) implements State {
+        record Held(@Nullable Long deadlineNanos, LossReason expiryReason) implements State {
             boolean isExpired(long nowNanos) {
                 return deadlineNanos != null && nowNanos - deadlineNanos >= 0;
             }
         }
 
         /**
-         * @param lost why the hold was lost, or null if its owner released it
+         * The hold was released or lost.
+ *
+ * @param lost why the hold was lost, or null if its owner released it
          */
         record Ended(@Nullable LossReason lost) implements State {}
     }
 
     /**
-     * @param number the request number of the acquire that was granted
+     * Creates a hold that is not a use of a cached lock.
+ *
+ * @param number the request number of the acquire that was granted
      * @param token null if only this client knows of the hold
      * @param deadlineNanos when its time limit is reached, or null if it has none
      */
@@ -185,7 +192,7 @@ public final class Hold {
         return asyncRelease;
     }
 
-    /** Undoes {@link #measure} for a hold that was never delivered to an owner. */
+    /** Removes a hold that was never delivered to an owner from the metrics, undoing {@link #measure}. */
     public void forget() {
         metrics.held(-1);
         metrics = ClientMetrics.NONE;
@@ -207,7 +214,7 @@ public final class Hold {
     }
 
     /**
-     * Returns the token.
+     * Returns the fencing token.
      *
      * @throws IllegalStateException if only this client knows of the hold
      */
@@ -230,7 +237,7 @@ public final class Hold {
         return lock.names();
     }
 
-    /** Records that the holding thread has been notified of the loss. */
+    /** Records that the holding thread has been told of the loss, and no longer relies on the hold. */
     public void markTold() {
         holder = null;
     }
@@ -249,11 +256,10 @@ public final class Hold {
     }
 
     /**
-     * Warns once about each hold that nobody can release any more. It stays held, because the work
-     * done under it may be incomplete. Loop thread.
+     * Warns once about each hold that nobody can release any more. The lock stays held, because the work that it protects may be incomplete. Loop thread.
      */
     public static void warnOfAbandoned(Collection<Hold> holds) {
-        holds.stream().filter(Hold::isAbandoned).limit(MAX_WARNINGS).forEach(Hold::warn);
+        holds.stream().filter(Hold::isAbandoned).limit(MAX_WARNINGS).forEach(Hold::warnAbandoned);
     }
 
     private boolean isAbandoned() {
@@ -261,7 +267,7 @@ public final class Hold {
         return currentHolder != null && currentHolder.isGone() && isHeld();
     }
 
-    private void warn() {
+    private void warnAbandoned() {
         Holder formerHolder = holder;
         holder = null;
         if (formerHolder != null) {
@@ -277,7 +283,7 @@ public final class Hold {
         return stateAt(now) instanceof State.Held && lender.isLeaseLive(now);
     }
 
-    /** Returns how long the hold lasts if no node answers from now on; 0 if it has ended. */
+    /** Returns the time left until the hold ends unless the lease is renewed, or 0 if the hold has ended. */
     public long leftNanos() {
         long now = loop.nanoTime();
         return leftNanos(stateAt(now), now);
@@ -329,7 +335,7 @@ public final class Hold {
         State current = currentState();
         while (current instanceof State.Held held && held.isExpired(nowNanos)) {
             boolean unused =
-                    end(held, held.atDeadline == LossReason.FORCED ? FORCED_OUT : TIMED_OUT);
+                    end(held, held.expiryReason == LossReason.FORCED ? FORCE_RELEASED : TIMED_OUT);
             current = currentState();
         }
         return current;
@@ -391,9 +397,9 @@ public final class Hold {
         return false;
     }
 
-    /** Ends the hold without its owner's request. Loop thread. */
+    /** Ends the hold as lost and reports the loss, unless the owner has already released it. Loop thread. */
     public void lose(LossReason reason, Callbacks callbacks) {
-        timer.cancel();
+        deadlineTimer.cancel();
         LossReason firstReason = end(new State.Ended(reason)).lost;
         if (firstReason != null) {
             whenRevoked.run();
@@ -406,7 +412,7 @@ public final class Hold {
         callbacks.run(() -> lost.complete(reason));
     }
 
-    /** Completes {@link #lost} if the hold was lost, without the loop's help. Any thread. */
+    /** Completes {@link #lost} if the hold was lost. Works even if the loop is stalled. Any thread. */
     void reportIfLost(Callbacks callbacks) {
         LossReason reason = lossReason();
         LossReason firstReason = reason == null ? null : end(new State.Ended(reason)).lost;
@@ -442,24 +448,24 @@ public final class Hold {
 
     /** Schedules the end of the hold for its deadline, if it has one. Loop thread. */
     public void startTimer() {
-        timer.cancel();
+        deadlineTimer.cancel();
         long now = loop.nanoTime();
-        // Another thread may already have seen the hold expire, and leaves the cleanup to the
-        // timer.
+        // If another thread has already marked the hold as expired, the timer must fire at once to
+        // clean up.
         State snapshot = currentState();
         Long deadline =
                 snapshot instanceof State.Held held ? held.deadlineNanos : Long.valueOf(now);
         // The owner runs as soon as it is woken, and may have released the hold by now.
         if (deadline != null && !snapshot.equals(RELEASED)) {
-            timer =
+            deadlineTimer =
                     loop.schedule(
-                            () -> lender.holdEnded(this, heldUntil(deadline).atDeadline),
+                            () -> lender.holdEnded(this, heldUntil(deadline).expiryReason),
                             Math.max(0, deadline - now));
         }
     }
 
     /**
-     * Returns the state for a deadline, which is capped at the end of any revocation grace period.
+     * Returns a held state that expires at the given deadline or, if earlier, at the end of any revocation grace period.
      */
     private State.Held heldUntil(@Nullable Long deadlineNanos) {
         Long forcedEnd = forcedEndNanos;
@@ -476,7 +482,7 @@ public final class Hold {
     /** Sets the deadline. Returns false if the hold has ended. Loop thread. */
     public boolean setDeadline(@Nullable Long deadlineNanos) {
         State current = stateAt(loop.nanoTime());
-        // Other threads can only end the hold.
+        // No retry is needed: the only change that another thread can make is to end the hold.
         boolean isSet =
                 current instanceof State.Held
                         && state.compareAndSet(current, heldUntil(deadlineNanos));
@@ -488,6 +494,6 @@ public final class Hold {
 
     /** Cancels the deadline timer after a release. Loop thread. */
     public void cancelTimer() {
-        timer.cancel();
+        deadlineTimer.cancel();
     }
 }

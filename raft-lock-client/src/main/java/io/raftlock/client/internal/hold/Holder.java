@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.lang.ref.WeakReference;
 
 /**
- * The thread or the grant that can release a hold. Refers to it weakly, to notice when nobody can
+ * The thread or the grant that can release a hold. The reference is weak, so that the client can detect when nobody can
  * release the hold any more.
  */
 public final class Holder extends WeakReference<Object> {
@@ -38,7 +38,7 @@ public final class Holder extends WeakReference<Object> {
 
     /** Whether the thread has ended or the grant has been garbage collected. */
     boolean isGone() {
-        // Not get(): calling it again and again may keep the grant from being garbage collected.
+        // Avoids get() for a grant: repeated calls may keep it from being garbage collected.
         return refersTo(null)
                 || (threadName != null && get() instanceof Thread thread && !thread.isAlive());
     }

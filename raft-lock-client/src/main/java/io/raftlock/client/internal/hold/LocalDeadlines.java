@@ -4,16 +4,11 @@ package io.raftlock.client.internal.hold;
  * Converts deadlines on the cluster clock to this process's clock, erring on the early side. Owned
  * by the loop.
  *
- * <p>An answer with the cluster time {@code clock}, to a frame sent at {@code sent}, shows that the
- * cluster clock read {@code clock} at {@code sent} or later. The cluster clock runs at most 1 %
+ * <p>Suppose that a request is sent at local time {@code sent}, and its response carries the cluster time {@code clock}. Then the cluster clock read {@code clock} at {@code sent} or later. The cluster clock runs at most 1 %
  * faster than the local one, so it does not reach a deadline before {@code sent + 0.99 (deadline -
- * clock)}. Each answer gives such a bound and all of them hold, so the bound that lies furthest in
- * the future is used: {@code base} is the greatest {@code sent - 0.99 clock} seen.
+ * clock)}. Every response gives a valid lower bound, so the greatest one is used: {@code offsetNanos} is the greatest {@code sent - 0.99 clock} seen.
  *
- * <p>If the leader's clock jumps forward or this process's clock stops, the earlier bounds are too
- * late. A message that shows the cluster clock to be ahead of those bounds replaces them with an
- * estimate. The estimate is too late by at most the message's delay, and is used until the next
- * answer.
+ * <p>If the leader's clock jumps forward or this process's clock stops, the stored offset yields deadlines that are too late. When a message reveals this, the offset is estimated from that message's arrival time. The estimate is too late by at most the message's delay, and is used until the next response.
  */
 public final class LocalDeadlines {
     /** Nanoseconds in a millisecond, less 1 % for the drift between the clocks. */
@@ -24,16 +19,16 @@ public final class LocalDeadlines {
 
     private boolean hasBound;
     private boolean isEstimate;
-    private long base;
+    private long offsetNanos;
 
     /**
      * Records that the cluster clock has reached the given time, and replaces the bound if it
      * proves to be too late.
      */
     public void reached(long clockMillis, long nowNanos) {
-        long maxBase = nowNanos - clockMillis * SAFE_NANOS_PER_MILLI;
-        if (hasBound && base - maxBase > ROUNDING_NANOS) {
-            base = maxBase;
+        long maxOffsetNanos = nowNanos - clockMillis * SAFE_NANOS_PER_MILLI;
+        if (hasBound && offsetNanos - maxOffsetNanos > ROUNDING_NANOS) {
+            offsetNanos = maxOffsetNanos;
             isEstimate = true;
         }
     }
@@ -43,8 +38,8 @@ public final class LocalDeadlines {
      */
     public void sample(long sentNanos, long clockMillis) {
         long candidate = sentNanos - clockMillis * SAFE_NANOS_PER_MILLI;
-        if (!hasBound || isEstimate || candidate - base > 0) {
-            base = candidate;
+        if (!hasBound || isEstimate || candidate - offsetNanos > 0) {
+            offsetNanos = candidate;
             hasBound = true;
             isEstimate = false;
         }
@@ -65,11 +60,11 @@ public final class LocalDeadlines {
      *     effect
      */
     public long localDeadline(long deadlineMillis, long firstSentNanos, long maxHoldMillis) {
-        long fromRequest = earliestEnd(firstSentNanos, maxHoldMillis);
+        long boundFromRequest = earliestEnd(firstSentNanos, maxHoldMillis);
         if (!hasBound) {
-            return fromRequest;
+            return boundFromRequest;
         }
-        long fromClock = base + deadlineMillis * SAFE_NANOS_PER_MILLI;
-        return fromClock - fromRequest > 0 ? fromClock : fromRequest;
+        long boundFromClock = offsetNanos + deadlineMillis * SAFE_NANOS_PER_MILLI;
+        return boundFromClock - boundFromRequest > 0 ? boundFromClock : boundFromRequest;
     }
 }

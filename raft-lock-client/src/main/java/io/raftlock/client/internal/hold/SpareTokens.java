@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 
 /**
- * The tokens for further uses of a cached lock, in ascending order. Guarded by its {@link
+ * The fencing tokens for further uses of a cached lock, in ascending order. Guarded by its {@link
  * CachedLock}.
  */
 public final class SpareTokens {
@@ -48,7 +48,7 @@ public final class SpareTokens {
         return new FencingToken(next++);
     }
 
-    /** Returns whether the caller must request the next range, which is true once per range. */
+    /** Marks a renewal as started if tokens are running low. Returns true, once per range, if the caller must request the next range. */
     boolean startRenewal() {
         boolean isDue = remainingCount < RENEWAL_THRESHOLD && nextRange == null && !isRenewing;
         isRenewing |= isDue;
@@ -56,7 +56,7 @@ public final class SpareTokens {
     }
 
     /** Adds the next range. Returns false if it has no new tokens. */
-    boolean renewed(Response.Grant range) {
+    boolean addRange(Response.Grant range) {
         if (range.spareTokens() <= 0 || range.firstSpare() < next + remainingCount) {
             return false;
         }

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The holds whose owners have asked to be notified of a loss. Notifies them if the loop fails to.
+ * The holds whose owners have asked to be notified of a loss. The loop normally reports losses; this class is the fallback for a loop that is stalled or dead.
  * Any thread may add and remove holds; the {@link LossWatcher} checks them.
  */
 public final class WatchedHolds implements LossWatcher.Watch {
@@ -42,6 +42,7 @@ public final class WatchedHolds implements LossWatcher.Watch {
 
     @Override
     public long check() {
+        // Retries callbacks that could not run for lack of memory or threads.
         callbacks.resume();
         long nowNanos = loop.nanoTime();
         if (nowNanos - nextScanNanos < 0) {
@@ -51,6 +52,7 @@ public final class WatchedHolds implements LossWatcher.Watch {
         return holds.isEmpty() ? Long.MAX_VALUE : scan();
     }
 
+    /** Reports lost holds, drops ended ones, and returns the time until the next hold may end. */
     private long scan() {
         long nextNanos = Long.MAX_VALUE;
         for (Iterator<Hold> iterator = holds.iterator(); iterator.hasNext(); ) {

@@ -36,7 +36,7 @@ public record Address(String host, int port) {
      * Parses an address reported by a node. Rejects whitespace and control characters, because a
      * faulty node may send anything and addresses appear in logs.
      */
-    static Optional<Address> parseNamed(String text) {
+    static Optional<Address> parseReported(String text) {
         boolean isPrintable =
                 text.chars().noneMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c));
         return isPrintable ? parse(text) : Optional.empty();

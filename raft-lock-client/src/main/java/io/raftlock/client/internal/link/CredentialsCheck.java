@@ -23,14 +23,14 @@ final class CredentialsCheck {
         this.login = login;
     }
 
-    /** Checks with the leader, if the client has presented credentials. */
+    /** Asks the leader whether it ignores the client's login or certificate, if the client has presented either. */
     void ask(NodeConnection leader) {
         if (login != null || leader.showsCertificate()) {
-            leader.send(IgnoredCredentials.QUESTION, (answer, sentNanos) -> answered(answer));
+            leader.send(IgnoredCredentials.QUESTION, (answer, sentNanos) -> onResponse(answer));
         }
     }
 
-    private void answered(Response answer) {
+    private void onResponse(Response answer) {
         if (answer instanceof Response.Users) {
             Optional<String> warning = IgnoredCredentials.warning(login, answer);
             if (warning.isPresent() && !hasWarned) {

@@ -33,13 +33,12 @@ final class EndpointResolver {
     private static final int MAX_NAMES = 64;
 
     /**
-     * The number of case variants, which must cover all look-ups within the lifetime of an entry in
-     * Java's cache.
+     * The number of case variants, which must be large enough that no variant is reused while it is still in Java's cache.
      */
-    private static final int SPELLINGS = 64;
+    private static final int CASE_VARIANTS = 64;
 
     /** How long to wait for the name service before using its previous answer. */
-    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long SLOW_LOOKUP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** How long a result may be reused. The address may later be reassigned to another host. */
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -51,7 +50,7 @@ final class EndpointResolver {
     private final Executor threads;
     private final NameService service;
     private final Map<String, Name> names = new HashMap<>();
-    private final Map<InetAddress, Long> triedNanos = new HashMap<>();
+    private final Map<InetAddress, Long> lastAttemptNanos = new HashMap<>();
 
     /** The name service. May block. */
     interface NameService {
@@ -77,20 +76,20 @@ final class EndpointResolver {
     }
 
     /** Records a connection attempt, so that the other addresses are tried first if it fails. */
-    void connecting(InetAddress address) {
-        triedNanos.put(address, loop.nanoTime());
+    void recordAttempt(InetAddress address) {
+        lastAttemptNanos.put(address, loop.nanoTime());
     }
 
     private List<InetAddress> leastRecentlyTriedFirst(List<InetAddress> addresses) {
         long now = loop.nanoTime();
-        triedNanos.values().removeIf(triedAt -> now - triedAt > RECENT_NANOS);
+        lastAttemptNanos.values().removeIf(triedAt -> now - triedAt > RECENT_NANOS);
         return addresses.stream()
-                .sorted(Comparator.comparingLong(each -> -sinceTried(each, now)))
+                .sorted(Comparator.comparingLong(each -> -nanosSinceLastAttempt(each, now)))
                 .toList();
     }
 
-    private long sinceTried(InetAddress address, long now) {
-        Long triedAt = triedNanos.get(address);
+    private long nanosSinceLastAttempt(InetAddress address, long now) {
+        Long triedAt = lastAttemptNanos.get(address);
         return triedAt == null ? Long.MAX_VALUE : now - triedAt;
     }
 
@@ -98,7 +97,7 @@ final class EndpointResolver {
      * Returns the name with a different pattern of upper and lower case for each number; unchanged
      * for 0.
      */
-    static String spell(String name, int number) {
+    static String caseVariant(String name, int number) {
         StringBuilder spelling = new StringBuilder(name);
         int bits = number;
         for (int index = 0; index < name.length() && bits != 0; index++) {
@@ -135,7 +134,7 @@ final class EndpointResolver {
 
         private List<InetAddress> cachedAddresses = List.of();
         private long cachedNanos;
-        private int lookups;
+        private int nextVariant;
         private boolean isLookingUp;
 
         Name(String name) {
@@ -148,18 +147,18 @@ final class EndpointResolver {
                 startLookUp();
             }
             if (!cachedAddresses.isEmpty()) {
-                Loop.Timer unused = loop.schedule(() -> useCached(callback), SLOW_NANOS);
+                Loop.Timer unused = loop.schedule(() -> useCached(callback), SLOW_LOOKUP_NANOS);
             }
         }
 
         private void startLookUp() {
-            String spelling = spell(name, lookups);
-            lookups = (lookups + 1) % SPELLINGS;
+            String spelling = caseVariant(name, nextVariant);
+            nextVariant = (nextVariant + 1) % CASE_VARIANTS;
             try {
                 threads.execute(
                         () -> {
                             List<InetAddress> addresses = lookUp(name, spelling);
-                            onLoop(() -> onResolved(addresses));
+                            runOnLoop(() -> onResolved(addresses));
                         });
                 isLookingUp = true;
             } catch (RejectedExecutionException closed) {
@@ -167,9 +166,9 @@ final class EndpointResolver {
             }
         }
 
-        private void onLoop(Runnable answer) {
+        private void runOnLoop(Runnable task) {
             try {
-                loop.execute(answer);
+                loop.execute(task);
             } catch (RejectedExecutionException closed) {
                 // The client was closed meanwhile: nobody waits for the address.
                 return;

@@ -20,22 +20,22 @@ import java.util.stream.Stream;
  * <i>front</i>: it may belong to a load balancer, or be a name with several addresses.
  */
 public final class Endpoints {
-    private static final int MAX_LEARNED = ProtocolLimits.MAX_ADDRESSES;
+    private static final int MAX_LEARNED_NODES = ProtocolLimits.MAX_ADDRESSES;
 
-    /** How many rounds a node is skipped for after consecutive failures. */
-    private static final int ROUNDS_WHILE_FAILING = 3;
+    /** The number of round-robin passes that skip a node after consecutive failures. */
+    private static final int SKIPPED_ROUNDS_IF_FAILING = 3;
 
     /**
-     * How many rounds a node is skipped for if the member list suggests that it is gone or
+     * The number of round-robin passes that skip a node if the member list suggests that it is gone or
      * unreachable.
      */
-    private static final int ROUNDS_IF_UNLIKELY = 7;
+    private static final int SKIPPED_ROUNDS_IF_UNREACHABLE = 7;
 
     /**
      * After this many connections to the same node, and none to another, a front is considered
      * <i>pinned</i>: it always leads to that node.
      */
-    private static final int PINNED_AFTER = 8;
+    private static final int HANDSHAKES_UNTIL_PINNED = 8;
 
     private final int configuredCount;
 
@@ -46,9 +46,9 @@ public final class Endpoints {
     private int frontPosition;
     private int alternativePosition;
 
-    /**
-     * @param isReachable whether the node answers, but refuses for now
-     */
+    /** The last failure at an address.
+ *
+ * @param isReachable whether the node responded, and was merely busy */
     private record Failure(String reason, boolean isReachable, long whenNanos) {}
 
     private static final class Node {
@@ -56,7 +56,7 @@ public final class Endpoints {
         private volatile @Nullable Failure failure;
 
         /** Whether the member list suggests that the node is gone or unreachable. */
-        private boolean isUnlikely;
+        private boolean isProbablyUnreachable;
 
         private int roundsToSkip;
         private boolean isMember;
@@ -67,10 +67,10 @@ public final class Endpoints {
         private int handshakes;
 
         /** Whether different nodes have responded at this address. */
-        private boolean isShared;
+        private boolean leadsToSeveralNodes;
 
         /** Why this front does not lead to the leader, although it answers. */
-        private volatile @Nullable String missReason;
+        private volatile @Nullable String missedLeaderReason;
 
         Node(Address address) {
             this.address = address;
@@ -79,12 +79,12 @@ public final class Endpoints {
         @Override
         public String toString() {
             Failure lastFailure = failure;
-            String reason = lastFailure == null ? missReason : lastFailure.reason;
+            String reason = lastFailure == null ? missedLeaderReason : lastFailure.reason;
             return reason == null ? address.toString() : address + " (" + reason + ")";
         }
 
         boolean isPinned() {
-            return !isShared && handshakes >= PINNED_AFTER;
+            return !leadsToSeveralNodes && handshakes >= HANDSHAKES_UNTIL_PINNED;
         }
     }
 
@@ -122,18 +122,15 @@ public final class Endpoints {
         return fronts.get(frontPosition).address;
     }
 
-    /**
-     * Returns an address that may lead to another node than the given address does, or null if none
-     * does.
-     */
+    /** Returns an address at which a different node may be reached, or null if there is none. This can be the given address itself, if it is a front. */
     @Nullable Address alternativeTo(Address address) {
         Node node = find(address);
         List<Node> others = nodes.stream().filter(hasAddress(address).negate()).toList();
-        if (node != null && isFront(address) && (node.isShared || others.isEmpty())) {
+        if (node != null && isFront(address) && (node.leadsToSeveralNodes || others.isEmpty())) {
             return address;
         }
-        List<Node> likely = others.stream().filter(other -> !other.isUnlikely).toList();
-        List<Node> candidates = likely.isEmpty() ? others : likely;
+        List<Node> preferredNodes = others.stream().filter(other -> !other.isProbablyUnreachable).toList();
+        List<Node> candidates = preferredNodes.isEmpty() ? others : preferredNodes;
         if (candidates.isEmpty()) {
             return null;
         }
@@ -141,6 +138,7 @@ public final class Endpoints {
         return candidates.get(alternativePosition).address;
     }
 
+    /** Whether the address is a <i>front</i>: configured, but not known to be a member's own address, and so possibly a load balancer. */
     boolean isFront(Address address) {
         Node node = find(address);
         return node != null && !node.isMember && isConfigured(address);
@@ -150,15 +148,13 @@ public final class Endpoints {
         return nodes.stream().limit(configuredCount).anyMatch(hasAddress(address));
     }
 
-    /**
-     * Whether {@code address} is a front through which the reported leader may have to be reached.
-     */
+    /** Whether {@code leader} may be reachable only through {@code address}, as when that address belongs to a load balancer. */
     boolean mayBeBehind(Address leader, Address address) {
         Node node = find(address);
         return node != null
                 && isFront(address)
                 && !leader.equals(address)
-                && (node.isShared || !isConfigured(leader));
+                && (node.leadsToSeveralNodes || !isConfigured(leader));
     }
 
     /** Whether all connections to the address have reached the same node. */
@@ -168,12 +164,12 @@ public final class Endpoints {
     }
 
     /** Records that the node behind this front reported a leader that is unreachable. */
-    void missedLeader(Address front, Address leader) {
+    void recordMissedLeader(Address front, Address leader) {
         Node node = find(front);
         if (node == null) {
             return;
         }
-        node.missReason =
+        node.missedLeaderReason =
                 node.isPinned()
                         ? ("always leads to the follower %s, and the leader at %s is unreachable:"
                                         + " make that address reachable, or turn off the load"
@@ -182,19 +178,19 @@ public final class Endpoints {
                         : "led to a follower, which names the leader at " + leader;
     }
 
-    /** Clears what {@link #missedLeader} recorded, once the leader is found or there is none. */
-    void forgetMisses() {
-        nodes.forEach(node -> node.missReason = null);
+    /** Clears what {@link #recordMissedLeader} recorded, once the leader is found or there is none. */
+    void clearMissedLeaders() {
+        nodes.forEach(node -> node.missedLeaderReason = null);
     }
 
     /** Records which node responded at the address. */
-    void identified(Address address, String nodeId) {
+    void recordNodeId(Address address, String nodeId) {
         Node node = find(address);
         if (node != null) {
             String printableId = nodeId.replaceAll("\\p{Cc}", "?");
-            node.isShared |= node.handshakes > 0 && !printableId.equals(node.nodeId);
+            node.leadsToSeveralNodes |= node.handshakes > 0 && !printableId.equals(node.nodeId);
             node.nodeId = printableId;
-            node.handshakes = Math.min(PINNED_AFTER, node.handshakes + 1);
+            node.handshakes = Math.min(HANDSHAKES_UNTIL_PINNED, node.handshakes + 1);
         }
     }
 
@@ -205,7 +201,7 @@ public final class Endpoints {
             knownNode.isMember = true;
         } else {
             List<Node> newNodes = new ArrayList<>(nodes);
-            if (newNodes.size() == configuredCount + MAX_LEARNED) {
+            if (newNodes.size() == configuredCount + MAX_LEARNED_NODES) {
                 newNodes.remove(configuredCount);
             }
             newNodes.add(new Node(address));
@@ -216,8 +212,7 @@ public final class Endpoints {
     /**
      * Replaces the learned nodes with the cluster's members. Their addresses may be unreachable for
      * this client, for example from another network. The members are therefore preferred only if
-     * the reporting node was reached at one of their addresses; otherwise the previously known
-     * nodes are.
+     * the reporting node was reached at one of their addresses; otherwise the other configured addresses are preferred.
      *
      * @param reporter the address at which the client has reached the reporting node
      */
@@ -229,16 +224,16 @@ public final class Endpoints {
         members.stream()
                 .distinct()
                 .filter(member -> newNodes.stream().noneMatch(hasAddress(member)))
-                .limit(MAX_LEARNED)
+                .limit(MAX_LEARNED_NODES)
                 .map(member -> Objects.requireNonNullElseGet(find(member), () -> new Node(member)))
                 .toList()
                 .forEach(newNodes::add);
         boolean areMembersPreferred = members.contains(reporter);
         for (Node node : newNodes) {
             node.isMember = members.contains(node.address);
-            node.isUnlikely = node.isMember != areMembersPreferred;
-            if (node.isUnlikely) {
-                node.roundsToSkip = ROUNDS_IF_UNLIKELY;
+            node.isProbablyUnreachable = node.isMember != areMembersPreferred;
+            if (node.isProbablyUnreachable) {
+                node.roundsToSkip = SKIPPED_ROUNDS_IF_UNREACHABLE;
             }
         }
         setNodes(newNodes);
@@ -261,11 +256,11 @@ public final class Endpoints {
         Node node = find(address);
         if (node != null) {
             Failure previousFailure = node.failure;
-            if (node.isUnlikely) {
-                node.roundsToSkip = ROUNDS_IF_UNLIKELY;
+            if (node.isProbablyUnreachable) {
+                node.roundsToSkip = SKIPPED_ROUNDS_IF_UNREACHABLE;
             } else if (previousFailure != null && !previousFailure.isReachable) {
                 // One failure alone may be a restart.
-                node.roundsToSkip = ROUNDS_WHILE_FAILING;
+                node.roundsToSkip = SKIPPED_ROUNDS_IF_FAILING;
             }
             node.failure = new Failure(reason, false, nowNanos);
         }
@@ -283,7 +278,7 @@ public final class Endpoints {
         Node node = find(address);
         if (node != null) {
             node.failure = null;
-            node.isUnlikely = false;
+            node.isProbablyUnreachable = false;
             node.roundsToSkip = 0;
         }
     }

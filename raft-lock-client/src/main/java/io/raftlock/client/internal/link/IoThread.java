@@ -19,8 +19,7 @@ final class IoThread {
     private static final long STOP_SECONDS = 2;
 
     /**
-     * The longest sleep of an idle loop. Waking it can fail on a full heap, after which Netty
-     * considers it awake and never tries again.
+     * The longest sleep of an idle loop. The limit is needed because a wake-up can fail on a full heap, after which Netty considers the loop awake and never wakes it again.
      */
     private static final long MAX_SLEEP_SECONDS = 1;
 
@@ -40,7 +39,7 @@ final class IoThread {
         }
     }
 
-    /** Creates an event loop. Netty 4.2 deprecates this group, but 4.1 lacks its replacement. */
+    /** Creates an event loop. Netty 4.2 deprecates {@code NioEventLoopGroup}, but 4.1 lacks its replacement. */
     @SuppressWarnings("deprecation")
     private EventLoop newLoop() {
         return new NioEventLoopGroup(1, this::newThread).next();
@@ -48,13 +47,13 @@ final class IoThread {
 
     private Thread newThread(Runnable task) {
         // A FastThread always inherits thread-locals, so it is created on a thread that has none.
-        Thread maker =
+        Thread creatorThread =
                 ClientThreads.daemon(
                         NAME + "-maker",
                         () -> thread = ClientThreads.isolated(() -> new FastThread(task)));
         thread = null;
-        maker.start();
-        joinUninterruptibly(maker);
+        creatorThread.start();
+        joinUninterruptibly(creatorThread);
         Thread newThread = thread;
         if (newThread == null) {
             throw new OutOfMemoryError("cannot create the client's I/O thread");

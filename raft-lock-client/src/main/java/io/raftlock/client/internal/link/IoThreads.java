@@ -6,8 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * I/O threads that clients share. Each client uses one of them for life, so answers that arrive for
- * several clients at once wake one thread and not one for each. The threads start with the first
+ * I/O threads that clients share. Each client is assigned one thread for its lifetime. Sharing lets a single wake-up handle the responses for several clients. The threads start with the first
  * client and end with the last. For use by any thread.
  */
 public final class IoThreads {
@@ -24,7 +23,7 @@ public final class IoThreads {
     private static final int MAX_THREADS = 4;
 
     /** More open clients than this are probably a mistake, such as a new client for each call. */
-    private static final int MANY_CLIENTS = 10;
+    private static final int CLIENT_WARNING_THRESHOLD = 10;
 
     private final int count;
     private final List<IoThread> threads = new ArrayList<>();
@@ -40,12 +39,13 @@ public final class IoThreads {
         return Math.max(1, Math.min(MAX_THREADS, processors / 2));
     }
 
+    /** Registers a client, and returns the thread that it is assigned. */
     synchronized IoThread join() {
         while (threads.size() < count) {
             threads.add(new IoThread());
         }
         clientCount++;
-        if (clientCount > MANY_CLIENTS && !hasWarned) {
+        if (clientCount > CLIENT_WARNING_THRESHOLD && !hasWarned) {
             hasWarned = true;
             LOG.warn(
                     "{} raft-lock clients are open in this application; one client serves any number of threads, so share one and close the others",

@@ -20,9 +20,7 @@ import java.util.random.RandomGenerator;
  * <p>A node that does not answer promptly may be dead or just far away. So the next node is tried
  * in parallel, and the first to answer is used.
  *
- * <p>If the leader's connection breaks, the leader is tried first, as it may have been a mere
- * reset. If that fails too, its process has probably ended and the others are electing a successor:
- * the link waits at the next node, which announces the successor as soon as there is one.
+ * <p>If the leader's connection breaks, the link first reconnects to the same node, since the connection may merely have been reset. If that fails, the leader has probably crashed and an election is under way. The link then stays connected to the next node, which announces the successor as soon as there is one.
  *
  * <p>If the leader stops responding, a {@link SuccessorWatch} watches for the next leader.
  *
@@ -48,14 +46,14 @@ public final class LeaderLink {
     private static final int MAX_HINTS_IN_A_ROW = 2;
 
     /**
-     * How long to wait for a node to announce or become the next leader. Applies if the node was
-     * the leader, was reported as the leader, or is tried after the leader crashed. A leader that
-     * steps down learns of its successor sooner than a search of the other nodes would find it.
+     * How long to wait for a node to announce or become the next leader. Waiting can be faster than searching: a leader that steps down soon learns of its successor.
+ *
+ * <p>Applies to a former leader, a reported leader, and the node that is tried after a leader has crashed.
      */
     private static final long SUCCESSOR_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
     /** The backoff is reset after a connection to the leader has lasted this long. */
-    private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long STABLE_LEADER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** A refusal ends a connection that is older than this; see {@link #refused}. */
     private static final long LONGEST_REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -78,12 +76,12 @@ public final class LeaderLink {
     /** Nodes that did not answer in time but still may, while the search goes on. */
     private final List<Attempt> lateAttempts = new ArrayList<>();
 
-    private @Nullable Attempt current;
+    private @Nullable Attempt currentAttempt;
 
     /**
      * The address that answered last, if it may be a {@linkplain Endpoints#isFront load balancer}.
      */
-    private @Nullable Address front;
+    private @Nullable Address balancerAddress;
 
     private Loop.@Nullable Timer pauseTimer;
     private int hintsInARow;
@@ -158,48 +156,48 @@ public final class LeaderLink {
 
     /** Starts searching for the leader, unless already connected or searching. */
     public void connect() {
-        if (!closed && current == null && pauseTimer == null) {
+        if (!closed && currentAttempt == null && pauseTimer == null) {
             connectTo(endpoints.next(), Trigger.ROUND_ROBIN);
         }
     }
 
     public boolean isUp() {
-        return current != null && current.isUp;
+        return currentAttempt != null && currentAttempt.isUp;
     }
 
     /** Whether the connected node has proved to be the leader. */
     public boolean hasLeader() {
-        return current != null && current.isUp && current.isConfirmedLeader;
+        return currentAttempt != null && currentAttempt.isUp && currentAttempt.isConfirmedLeader;
     }
 
     /** Sends a request to the connected node. Requires {@link #isUp}. */
     public void send(Request request, ResponseHandler handler) {
-        if (current == null) {
+        if (currentAttempt == null) {
             throw new IllegalStateException("no connection");
         }
-        current.connection.send(request, handler);
+        currentAttempt.connection.send(request, handler);
     }
 
     /** Marks the connected node as the leader, after a response that only a leader can give. */
     public void confirmLeader() {
-        if (current != null) {
-            current.confirmLeader();
+        if (currentAttempt != null) {
+            currentAttempt.confirmLeader();
             checkCredentials();
         }
     }
 
     /** Finds out, once for each connection, whether the leader ignores the credentials. */
     public void checkCredentials() {
-        if (current != null && !current.credentialsChecked) {
-            current.credentialsChecked = true;
-            credentialsCheck.ask(current.connection);
+        if (currentAttempt != null && !currentAttempt.hasCheckedCredentials) {
+            currentAttempt.hasCheckedCredentials = true;
+            credentialsCheck.ask(currentAttempt.connection);
         }
     }
 
     /** Records that the connected node is too busy for a request. */
     public void busy(String reason) {
-        if (current != null) {
-            endpoints.busy(current.address, reason);
+        if (currentAttempt != null) {
+            endpoints.busy(currentAttempt.address, reason);
         }
     }
 
@@ -210,18 +208,18 @@ public final class LeaderLink {
      */
     public void refused(String reason) {
         busy(reason);
-        Attempt attempt = current;
+        Attempt attempt = currentAttempt;
         if (attempt != null && attempt.connection.isOlderThan(LONGEST_REFUSAL_NANOS)) {
             leave(attempt, reason, null);
         } else {
-            searchLog.notServed(loop.nanoTime());
+            searchLog.recordFailure(loop.nanoTime());
         }
     }
 
     /** Disconnects and resumes the search, unless the connection was only just established. */
     public void abandon(String reason) {
-        Attempt attempt = current;
-        if (attempt != null && attempt.connection.isEstablished()) {
+        Attempt attempt = currentAttempt;
+        if (attempt != null && attempt.connection.isOlderThanSilenceTimeout()) {
             leave(attempt, reason, null);
         }
     }
@@ -229,9 +227,9 @@ public final class LeaderLink {
     public void close() {
         closed = true;
         endPause();
-        if (current != null) {
-            current.end();
-            current = null;
+        if (currentAttempt != null) {
+            currentAttempt.end();
+            currentAttempt = null;
         }
         closeLateAttempts();
     }
@@ -250,24 +248,23 @@ public final class LeaderLink {
 
     private void connectTo(Address address, Trigger trigger) {
         Attempt attempt = new Attempt(address, trigger);
-        current = attempt;
+        currentAttempt = attempt;
         attempt.connection.open(transport, address);
     }
 
     /**
-     * Uses the first node to answer, and drops the others. A load balancer answers sooner than a
-     * distant leader, so it does not cancel a pending attempt to reach a reported leader.
+     * Uses the first node to answer, and drops the others. If the winner may be a load balancer, a pending attempt to reach a reported leader is kept, because a balancer answers sooner than a distant leader.
      */
-    private void use(Attempt winner) {
+    private void adopt(Attempt winner) {
         boolean wasUp = isUp();
         if (lateAttempts.remove(winner)) {
-            if (current != null) {
-                current.end();
+            if (currentAttempt != null) {
+                currentAttempt.end();
             }
             endPause();
-            current = winner;
+            currentAttempt = winner;
         }
-        front = endpoints.isFront(winner.address) ? winner.address : null;
+        balancerAddress = endpoints.isFront(winner.address) ? winner.address : null;
         for (Attempt lateAttempt : List.copyOf(lateAttempts)) {
             if (lateAttempt.trigger != Trigger.LEADER_HINT
                     || !endpoints.mayBeBehind(lateAttempt.address, winner.address)) {
@@ -279,7 +276,7 @@ public final class LeaderLink {
         if (wasUp) {
             owner.linkDown();
         }
-        if (current == winner) {
+        if (currentAttempt == winner) {
             winner.isUp = true;
             owner.linkUp();
         }
@@ -289,9 +286,9 @@ public final class LeaderLink {
         long now = loop.nanoTime();
         endpoints.failed(attempt.address, reason, now);
         LOG.debug("trying the next node in parallel with {}: {}", attempt.address, reason);
-        current = null;
+        currentAttempt = null;
         lateAttempts.add(attempt);
-        searchLog.notServed(now);
+        searchLog.recordFailure(now);
         continueSearch(attempt, null);
     }
 
@@ -308,7 +305,7 @@ public final class LeaderLink {
     }
 
     private void switchTo(Address successor) {
-        Attempt oldLeader = current;
+        Attempt oldLeader = currentAttempt;
         if (oldLeader == null) {
             return;
         }
@@ -321,31 +318,32 @@ public final class LeaderLink {
 
     /** Ends the attempt if it is the current one, and returns whether the search must resume. */
     private boolean disconnect(Attempt attempt, String reason) {
-        if (current != attempt) {
+        if (currentAttempt != attempt) {
             return false;
         }
         LOG.debug("leaving {}: {}", attempt.address, reason);
-        current = null;
+        currentAttempt = null;
         attempt.end();
-        searchLog.notServed(loop.nanoTime());
+        searchLog.recordFailure(loop.nanoTime());
         if (attempt.wasStableLeader()) {
             backoff.reset();
         }
         if (attempt.isUp) {
             owner.linkDown();
         }
-        return !closed && current == null && pauseTimer == null;
+        return !closed && currentAttempt == null && pauseTimer == null;
     }
 
+    /** Disconnects from the node, and continues the search, with the hinted leader if there is one. */
     private void leave(Attempt attempt, String reason, @Nullable Address hint) {
         if (!disconnect(attempt, reason)) {
             return;
         }
         if (attempt.awaitsLeader && hint == null) {
-            // The wait for a leader served as the pause before the next node.
+            // No further pause is needed: the attempt has already waited for a leader.
             hintsInARow = 0;
             connectTo(
-                    attempt.redialsNext ? endpoints.nextFront() : endpoints.next(),
+                    attempt.shouldRedial ? endpoints.nextFront() : endpoints.next(),
                     Trigger.ROUND_ROBIN);
         } else {
             continueSearch(attempt, hint);
@@ -354,14 +352,14 @@ public final class LeaderLink {
 
     private void continueSearch(Attempt previous, @Nullable Address hint) {
         Address previousAddress = previous.address;
-        if (hint != null && mayFollow(hint, previousAddress)) {
+        if (hint != null && mayFollowHint(hint, previousAddress)) {
             hintsInARow++;
             connectTo(hint, Trigger.LEADER_HINT);
             return;
         }
-        if (front != null && endpoints.mayBeBehind(previousAddress, front)) {
+        if (balancerAddress != null && endpoints.mayBeBehind(previousAddress, balancerAddress)) {
             // The members may be reachable only through the load balancer, so return to it.
-            connectTo(front, Trigger.ROUND_ROBIN);
+            connectTo(balancerAddress, Trigger.ROUND_ROBIN);
             return;
         }
         hintsInARow = 0;
@@ -388,7 +386,7 @@ public final class LeaderLink {
                         nanos);
     }
 
-    private boolean mayFollow(Address hint, Address from) {
+    private boolean mayFollowHint(Address hint, Address from) {
         endpoints.learn(hint);
         return !hint.equals(from)
                 && hintsInARow < MAX_HINTS_IN_A_ROW
@@ -403,16 +401,18 @@ public final class LeaderLink {
         private final NodeConnection connection = new NodeConnection(loop, settings, this);
         private Loop.Timer leaderTimer = Loop.Timer.NONE;
         private String nodeId = "";
-        private boolean wasQuiet;
+        /** Whether the node was ever slow enough to start the {@link SuccessorWatch}. */
+        private boolean wasSlow;
         private boolean isUp;
+        /** Whether requests are suspended until the node announces a leader. */
         private boolean awaitsLeader;
 
         /** Whether the next attempt reconnects through a load balancer; see {@link Redials}. */
-        private boolean redialsNext;
+        private boolean shouldRedial;
 
-        private boolean credentialsChecked;
+        private boolean hasCheckedCredentials;
         private boolean isConfirmedLeader;
-        private long leadsSinceNanos;
+        private long leaderSinceNanos;
 
         Attempt(Address address, Trigger trigger) {
             this.address = address;
@@ -420,20 +420,20 @@ public final class LeaderLink {
         }
 
         @Override
-        public void greeted(String nodeId) {
+        public void onHandshakeDone(String nodeId) {
             this.nodeId = nodeId;
-            endpoints.identified(address, nodeId);
-            use(this);
+            endpoints.recordNodeId(address, nodeId);
+            adopt(this);
         }
 
         @Override
-        public void quiet() {
-            wasQuiet = true;
-            successorWatch.leaderQuiet(address, nodeId);
+        public void onSlowResponses() {
+            wasSlow = true;
+            successorWatch.onLeaderSlow(address, nodeId);
         }
 
         @Override
-        public void late(String reason) {
+        public void onHandshakeLate(String reason) {
             tryNextInParallel(this, reason);
         }
 
@@ -454,12 +454,12 @@ public final class LeaderLink {
         }
 
         @Override
-        public void leaderNamed(@Nullable Address leader, boolean isPush) {
+        public void onLeaderReported(@Nullable Address leader, boolean isPush) {
             if (isPush && address.equals(leader)) {
                 resume();
             } else if (isPush && leader != null && endpoints.mayBeBehind(leader, address)) {
                 resendRequests();
-            } else if (leader != null && mayFollow(leader, address)) {
+            } else if (leader != null && mayFollowHint(leader, address)) {
                 leave(this, "is not the leader", leader);
             } else if (!awaitsLeader) {
                 planRedial(leader);
@@ -468,14 +468,13 @@ public final class LeaderLink {
         }
 
         /**
-         * Resends the requests, because the node may have announced itself under an address other
-         * than the one this client used.
+         * Resends the requests, because the announced leader may be this very node, which the client reached at a different address.
          */
         private void resendRequests() {
             if (!awaitsLeader) {
                 suspend();
             }
-            if (current == this) {
+            if (currentAttempt == this) {
                 resume();
             }
         }
@@ -483,18 +482,18 @@ public final class LeaderLink {
         private void planRedial(@Nullable Address leader) {
             redials.stop();
             if (leader == null) {
-                endpoints.forgetMisses();
+                endpoints.clearMissedLeaders();
             } else if (endpoints.mayBeBehind(leader, address)) {
-                endpoints.missedLeader(address, leader);
+                endpoints.recordMissedLeader(address, leader);
                 if (!endpoints.isPinned(address)) {
-                    redials.leaderNamed(leader, loop.nanoTime());
+                    redials.onLeaderReported(leader, loop.nanoTime());
                 }
             }
-            redialsNext = redials.isDue();
+            shouldRedial = redials.isDue();
         }
 
         @Override
-        public void membersNamed(List<Address> members) {
+        public void onMembersReported(List<Address> members) {
             endpoints.learnMembers(members, address);
         }
 
@@ -520,7 +519,7 @@ public final class LeaderLink {
 
         private void suspend() {
             awaitsLeader = true;
-            credentialsChecked = false;
+            hasCheckedCredentials = false;
             connection.dropCalls();
             if (isUp) {
                 isUp = false;
@@ -529,7 +528,7 @@ public final class LeaderLink {
         }
 
         private long leaderTimeoutNanos() {
-            if (redialsNext) {
+            if (shouldRedial) {
                 return redials.nextPauseNanos();
             }
             long pauseNanos = backoff.nextNanos();
@@ -544,11 +543,11 @@ public final class LeaderLink {
             hintsInARow = 0;
             closeLateAttempts();
             redials.stop();
-            endpoints.forgetMisses();
+            endpoints.clearMissedLeaders();
             if (!isConfirmedLeader) {
                 isConfirmedLeader = true;
-                leadsSinceNanos = loop.nanoTime();
-                searchLog.leaderFound(leadsSinceNanos);
+                leaderSinceNanos = loop.nanoTime();
+                searchLog.leaderFound(leaderSinceNanos);
             }
         }
 
@@ -556,7 +555,7 @@ public final class LeaderLink {
             return isConfirmedLeader && !awaitsLeader && connection.isBroken();
         }
 
-        /** Whether the leader whose connection broke has not accepted a new one either. */
+        /** Whether this was a failed reconnect to the previous leader, which suggests that it has crashed. */
         boolean indicatesCrash() {
             return trigger == Trigger.PREVIOUS_LEADER
                     && !isUp
@@ -565,13 +564,13 @@ public final class LeaderLink {
         }
 
         boolean wasStableLeader() {
-            return isConfirmedLeader && loop.nanoTime() - leadsSinceNanos > STEADY_NANOS;
+            return isConfirmedLeader && loop.nanoTime() - leaderSinceNanos > STABLE_LEADER_NANOS;
         }
 
         void end() {
             leaderTimer.cancel();
             connection.close();
-            if (wasQuiet) {
+            if (wasSlow) {
                 successorWatch.stop();
             }
         }

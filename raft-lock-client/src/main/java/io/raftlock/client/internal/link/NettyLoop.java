@@ -10,7 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The loop of a real client: a Netty thread, which it may share with other clients. */
+/** The production {@link Loop}, which runs on a Netty thread that may be shared with other clients. */
 public final class NettyLoop implements Loop {
     private static final ClientLog LOG = new ClientLog(NettyLoop.class);
 
@@ -70,10 +70,10 @@ public final class NettyLoop implements Loop {
 
     @Override
     public Timer schedule(Runnable task, long delayNanos) {
-        EventLoop owner = thread;
-        Future<?> future = owner.schedule(() -> runLogged(task), delayNanos, TimeUnit.NANOSECONDS);
+        EventLoop schedulingThread = thread;
+        Future<?> future = schedulingThread.schedule(() -> runLogged(task), delayNanos, TimeUnit.NANOSECONDS);
         return () -> {
-            if (owner == thread) {
+            if (schedulingThread == thread) {
                 future.cancel(false);
             }
         };

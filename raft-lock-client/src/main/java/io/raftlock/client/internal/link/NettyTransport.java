@@ -27,14 +27,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** TCP connections, which try the IP addresses of a name in turn. */
+/** A {@link Transport} over TCP. If a host name has several IP addresses, they are tried in turn. */
 public final class NettyTransport implements Transport {
     private static final ClientLog LOG = new ClientLog(NettyTransport.class);
 
     /** The socket's connect timeout. Callers give up sooner, and try other nodes meanwhile. */
-    private static final int CONNECT_MILLIS = 10_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
 
-    private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(10);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * The limit on concurrent look-ups. If the name service does not answer, each name blocks a
@@ -44,20 +44,23 @@ public final class NettyTransport implements Transport {
 
     private final NettyLoop loop;
     private final Bootstrap bootstrap;
-    private final ExecutorService lookups;
+    private final ExecutorService backgroundExecutor;
     private final EndpointResolver.NameService nameService;
     private EndpointResolver resolver;
     private final @Nullable Reloaded<TlsClient> tls;
 
-    /**
-     * @param tls null for connections that are not encrypted
-     */
+    /** Creates a transport that uses the system's name service and sockets.
+ *
+ * @param tls null for connections that are not encrypted
+      */
     public NettyTransport(NettyLoop loop, String threadName, @Nullable Reloaded<TlsClient> tls) {
         this(loop, threadName, tls, InetAddress::getAllByName, NioSocketChannel::new);
     }
 
     /**
-     * @param sockets creates a socket for each connection; may throw if the system has none left
+     * Creates a transport with the given name service and socket factory.
+ *
+ * @param sockets creates a socket for each connection; may throw if the system has none left
      */
     NettyTransport(
             NettyLoop loop,
@@ -70,19 +73,19 @@ public final class NettyTransport implements Transport {
         this.bootstrap =
                 new Bootstrap()
                         .channelFactory(sockets)
-                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                         .option(ChannelOption.TCP_NODELAY, true);
-        this.lookups = lookUpThreads(threadName);
+        this.backgroundExecutor = newBackgroundExecutor(threadName);
         this.nameService = nameService;
-        this.resolver = new EndpointResolver(loop, lookups, nameService);
+        this.resolver = new EndpointResolver(loop, backgroundExecutor, nameService);
     }
 
     @Override
     public void reset() {
-        resolver = new EndpointResolver(loop, lookups, nameService);
+        resolver = new EndpointResolver(loop, backgroundExecutor, nameService);
     }
 
-    private static ExecutorService lookUpThreads(String name) {
+    private static ExecutorService newBackgroundExecutor(String name) {
         ThreadPoolExecutor threads =
                 new ThreadPoolExecutor(
                         MAX_LOOKUPS,
@@ -100,14 +103,14 @@ public final class NettyTransport implements Transport {
         if (tls != null) {
             // Reloads the TLS files in the background, for the next connection, so that a slow disk
             // delays nobody.
-            lookups.execute(tls::look);
+            backgroundExecutor.execute(tls::look);
         }
         NettyConnection connection = new NettyConnection(listener, address);
-        byte[] literal = NetUtil.createByteArrayFromIpAddressString(address.host());
-        if (literal == null) {
+        byte[] ipLiteral = NetUtil.createByteArrayFromIpAddressString(address.host());
+        if (ipLiteral == null) {
             resolver.resolve(address.host(), connection::connect);
         } else {
-            connection.connect(List.of(ipAddress(literal)));
+            connection.connect(List.of(ipAddress(ipLiteral)));
         }
         return connection;
     }
@@ -120,7 +123,7 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    /** Owned by the loop. */
+    /** One TCP connection to a node. Owned by the loop. */
     private final class NettyConnection extends FrameChannel implements Connection {
         private final Address node;
         private final Transport.Listener owner;
@@ -145,6 +148,7 @@ public final class NettyTransport implements Transport {
             if (socket == null || socket.eventLoop().inEventLoop()) {
                 close();
             } else if (socket.unsafe() instanceof AbstractNioChannel.NioUnsafe orphan) {
+                // The socket's event loop has died, so the underlying channel is closed directly.
                 try {
                     orphan.ch().close();
                 } catch (IOException failure) {
@@ -159,15 +163,15 @@ public final class NettyTransport implements Transport {
             } else if (!isClosed()) {
                 InetAddress address = addresses.get(0);
                 List<InetAddress> others = addresses.subList(1, addresses.size());
-                resolver.connecting(address);
+                resolver.recordAttempt(address);
                 connect(
                         bootstrap.clone().remoteAddress(address, node.port()),
-                        this::secure,
+                        this::initSocket,
                         others.isEmpty() ? this::fail : failure -> connect(others));
             }
         }
 
-        private void secure(Channel channel) {
+        private void initSocket(Channel channel) {
             socket = channel;
             if (tls != null) {
                 SslHandler handler =
@@ -176,14 +180,14 @@ public final class NettyTransport implements Transport {
                                         channel.alloc(),
                                         node.host(),
                                         node.port(),
-                                        lookups,
-                                        HANDSHAKE_LIMIT);
+                                        backgroundExecutor,
+                                        HANDSHAKE_TIMEOUT);
                 channel.pipeline().addLast(handler);
             }
         }
     }
 
     public void shutDown() {
-        lookups.shutdownNow();
+        backgroundExecutor.shutdownNow();
     }
 }

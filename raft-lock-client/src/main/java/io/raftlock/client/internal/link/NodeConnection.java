@@ -23,14 +23,14 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeConnection implements Transport.Listener {
     /**
-     * A node that is not connected within this time is <i>late</i>. It is enough to resolve the
+     * A node that is not connected within this time is <i>late</i>. The time suffices to resolve the
      * name of a nearby node and to connect to it.
      */
     private static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How much longer a late node may take: it may be far away. */
+    /** The extra time that a late node gets before the connection fails, since it may just be far away. */
     private static final long LATE_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
@@ -40,7 +40,7 @@ final class NodeConnection implements Transport.Listener {
     private static final long LATE_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** How many round trips an answer may take, up to {@link #LONGEST_SILENCE_NANOS}. */
-    private static final int ROUND_TRIPS = 3;
+    private static final int SILENCE_ROUND_TRIPS = 3;
 
     private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -48,12 +48,12 @@ final class NodeConnection implements Transport.Listener {
      * The silence allowed for an acquire that does not queue. If the lock is cached, the leader
      * delays its response for up to a second while it waits for the caching client.
      */
-    private static final long TRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
+    private static final long TRY_ACQUIRE_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
 
-    /** A node is quiet after this long without a response, or after four round trips if longer. */
-    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+    /** A node is reported as slow after this long without a response, or after four round trips if that is longer. */
+    private static final long SLOW_THRESHOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
-    private static final int QUIET_ROUND_TRIPS = 4;
+    private static final int SLOW_ROUND_TRIPS = 4;
 
     /** The first version of the protocol that has optional fields. */
     private static final int FIRST_VERSION_WITH_OPTIONAL_FIELDS = 2;
@@ -63,7 +63,7 @@ final class NodeConnection implements Transport.Listener {
     private final Loop loop;
     private final Request.Hello hello;
     private final Owner owner;
-    private final Conversation<Call> calls;
+    private final Conversation<Call> conversation;
 
     private Transport.@Nullable Connection connection;
     private Loop.Timer timer = Loop.Timer.NONE;
@@ -87,18 +87,18 @@ final class NodeConnection implements Transport.Listener {
      */
     private long membersVersion;
 
-    private record Call(LeaderLink.ResponseHandler handler, long sentNanos, boolean isTry) {}
+    private record Call(LeaderLink.ResponseHandler handler, long sentNanos, boolean isTryAcquire) {}
 
     /** The owner of the connection. */
     interface Owner {
         /** The node has accepted this client. */
-        void greeted(String nodeId);
+        void onHandshakeDone(String nodeId);
 
-        /** The node is late, but may still answer. */
-        void late(String reason);
+        /** The node has not connected or completed the handshake in time, but may still do so. */
+        void onHandshakeLate(String reason);
 
         /** Responses are unusually slow, but not yet overdue. Repeated while that lasts. */
-        void quiet();
+        void onSlowResponses();
 
         /** The connection is of no further use. */
         void failed(String reason);
@@ -110,10 +110,10 @@ final class NodeConnection implements Transport.Listener {
          * The node has reported the leader's address, or null if it knows of no leader. A
          * <i>push</i> is a message that does not respond to a request.
          */
-        void leaderNamed(@Nullable Address leader, boolean isPush);
+        void onLeaderReported(@Nullable Address leader, boolean isPush);
 
         /** The node has reported a changed member list. */
-        void membersNamed(List<Address> members);
+        void onMembersReported(List<Address> members);
 
         void pushed(Response response);
     }
@@ -121,7 +121,7 @@ final class NodeConnection implements Transport.Listener {
     NodeConnection(Loop loop, LeaderLink.Settings settings, Owner owner) {
         this.loop = loop;
         hello = settings.hello();
-        calls = new Conversation<>(hello);
+        conversation = new Conversation<>(hello);
         silenceNanos = settings.silenceNanos();
         this.owner = owner;
     }
@@ -134,23 +134,23 @@ final class NodeConnection implements Transport.Listener {
     private void expectWithin(long nanos, String failureReason) {
         if (!isLate) {
             timer.cancel();
-            timer = loop.schedule(() -> late(failureReason), nanos);
+            timer = loop.schedule(() -> onHandshakeLate(failureReason), nanos);
         }
     }
 
-    private void late(String failureReason) {
+    private void onHandshakeLate(String failureReason) {
         isLate = true;
         timer = loop.schedule(() -> owner.failed(failureReason), LATE_ANSWER_NANOS);
-        owner.late(failureReason);
+        owner.onHandshakeLate(failureReason);
     }
 
     @Override
     public void connected() {
         expectWithin(HANDSHAKE_NANOS, "connected, but does not answer");
-        send(hello, this::helloAnswered);
+        send(hello, this::onHelloResponse);
     }
 
-    private void helloAnswered(Response response, long sentNanos) {
+    private void onHelloResponse(Response response, long sentNanos) {
         timer.cancel();
         if (response instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED) {
             owner.denied(refused);
@@ -163,13 +163,13 @@ final class NodeConnection implements Transport.Listener {
         isHandshakeDone = true;
         handshakeDoneNanos = loop.nanoTime();
         long distantSilenceNanos =
-                Math.min(LONGEST_SILENCE_NANOS, ROUND_TRIPS * (handshakeDoneNanos - sentNanos));
+                Math.min(LONGEST_SILENCE_NANOS, SILENCE_ROUND_TRIPS * (handshakeDoneNanos - sentNanos));
         silenceNanos = Math.max(silenceNanos, distantSilenceNanos);
-        owner.greeted(welcome.nodeId());
+        owner.onHandshakeDone(welcome.nodeId());
     }
 
     /** Whether the handshake completed more than one silence timeout ago. */
-    boolean isEstablished() {
+    boolean isOlderThanSilenceTimeout() {
         return isOlderThan(silenceNanos);
     }
 
@@ -187,21 +187,21 @@ final class NodeConnection implements Transport.Listener {
         }
         Request request = withSupportedHints(originalRequest);
         long now = loop.nanoTime();
-        if (!calls.understands(request)) {
+        if (!conversation.understands(request)) {
             loop.execute(() -> handler.answered(Conversation.TOO_OLD, now));
             return;
         }
-        if (calls.unanswered().isEmpty()) {
+        if (conversation.unanswered().isEmpty()) {
             silentSinceNanos = now;
         }
         Request baseRequest =
                 request instanceof Request.AcquireWithExtras withExtras
                         ? withExtras.acquire()
                         : request;
-        boolean isTry = baseRequest instanceof Request.Acquire acquire && !acquire.queue();
-        long callId = calls.begin(new Call(handler, now, isTry));
+        boolean isTryAcquire = baseRequest instanceof Request.Acquire acquire && !acquire.queue();
+        long callId = conversation.begin(new Call(handler, now, isTryAcquire));
         if (isHandshakeDone && !isSilenceCheckScheduled) {
-            scheduleSilenceCheck(quietNanos());
+            scheduleSilenceCheck(slowThresholdNanos());
         }
         connection.send(
                 new RequestFrame(
@@ -212,11 +212,12 @@ final class NodeConnection implements Transport.Listener {
                         0));
     }
 
+    /** Removes advisory information that the node is too old to understand. */
     private Request withSupportedHints(Request request) {
-        if (request instanceof Request.GiveUpSession giveUp && !calls.understands(request)) {
+        if (request instanceof Request.GiveUpSession giveUp && !conversation.understands(request)) {
             return giveUp.close();
         }
-        return calls.version() < FIRST_VERSION_WITH_NESTING
+        return conversation.version() < FIRST_VERSION_WITH_NESTING
                         && request instanceof Request.AcquireWithExtras withExtras
                 ? withExtras.extras().with(ExtraTerm.NESTED_IN, 0).addTo(withExtras.acquire())
                 : request;
@@ -227,7 +228,7 @@ final class NodeConnection implements Transport.Listener {
      * uncached.
      */
     private Request withSupportedFields(Request request) {
-        if (calls.version() < FIRST_VERSION_WITH_OPTIONAL_FIELDS
+        if (conversation.version() < FIRST_VERSION_WITH_OPTIONAL_FIELDS
                 && request instanceof Request.Acquire acquire) {
             return new Request.Acquire(
                     acquire.session(),
@@ -244,13 +245,13 @@ final class NodeConnection implements Transport.Listener {
      * and queries cover those without one.
      */
     private boolean asksForMembers(Request request) {
-        return calls.version() >= FIRST_VERSION_WITH_OPTIONAL_FIELDS
+        return conversation.version() >= FIRST_VERSION_WITH_OPTIONAL_FIELDS
                 && (request instanceof Request.KeepAlive || request instanceof Request.Describe);
     }
 
     /** Drops all pending requests without calling their handlers. */
     void dropCalls() {
-        calls.unanswered().clear();
+        conversation.unanswered().clear();
     }
 
     @Override
@@ -262,19 +263,19 @@ final class NodeConnection implements Transport.Listener {
         ClientAddresses members = frame.members();
         if (members != null) {
             membersVersion = members.version();
-            owner.membersNamed(
+            owner.onMembersReported(
                     members.addresses().stream()
-                            .flatMap(text -> Address.parseNamed(text).stream())
+                            .flatMap(text -> Address.parseReported(text).stream())
                             .toList());
         }
         Response response = frame.response();
         if (response instanceof Response.NotLeader notLeader) {
-            owner.leaderNamed(
-                    Address.parseNamed(notLeader.leaderAddress()).orElse(null), frame.isPush());
+            owner.onLeaderReported(
+                    Address.parseReported(notLeader.leaderAddress()).orElse(null), frame.isPush());
         } else if (frame.isPush()) {
             owner.pushed(response);
         } else {
-            Call call = calls.end(frame);
+            Call call = conversation.end(frame);
             if (call != null) {
                 roundTripNanos = Math.min(roundTripNanos, silentSinceNanos - call.sentNanos);
                 call.handler.answered(response, call.sentNanos);
@@ -302,8 +303,8 @@ final class NodeConnection implements Transport.Listener {
         }
     }
 
-    private long quietNanos() {
-        return Math.min(silenceNanos, Math.max(QUIET_NANOS, QUIET_ROUND_TRIPS * roundTripNanos));
+    private long slowThresholdNanos() {
+        return Math.min(silenceNanos, Math.max(SLOW_THRESHOLD_NANOS, SLOW_ROUND_TRIPS * roundTripNanos));
     }
 
     private void scheduleSilenceCheck(long delayNanos) {
@@ -314,27 +315,27 @@ final class NodeConnection implements Transport.Listener {
 
     /** Returns how much longer the node may be silent before this call is overdue. */
     private long dueInNanos(Call call, long now) {
-        long allowedNanos = call.isTry ? Math.max(silenceNanos, TRY_NANOS) : silenceNanos;
+        long allowedNanos = call.isTryAcquire ? Math.max(silenceNanos, TRY_ACQUIRE_SILENCE_NANOS) : silenceNanos;
         return allowedNanos - Math.min(now - silentSinceNanos, now - call.sentNanos);
     }
 
     private void checkSilence(long dueNanos) {
         isSilenceCheckScheduled = false;
         long now = loop.nanoTime();
-        if (calls.unanswered().isEmpty()) {
+        if (conversation.unanswered().isEmpty()) {
             return;
         }
         long remainingNanos =
-                calls.unanswered().stream()
+                conversation.unanswered().stream()
                         .mapToLong(call -> dueInNanos(call, now))
                         .min()
                         .orElseThrow();
         if (remainingNanos > 0) {
-            long untilQuiet = quietNanos() - (now - silentSinceNanos);
+            long untilSlowNanos = slowThresholdNanos() - (now - silentSinceNanos);
             scheduleSilenceCheck(
-                    Math.min(remainingNanos, untilQuiet > 0 ? untilQuiet : quietNanos()));
-            if (untilQuiet <= 0 && now - dueNanos <= LATE_TIMER_NANOS) {
-                owner.quiet();
+                    Math.min(remainingNanos, untilSlowNanos > 0 ? untilSlowNanos : slowThresholdNanos()));
+            if (untilSlowNanos <= 0 && now - dueNanos <= LATE_TIMER_NANOS) {
+                owner.onSlowResponses();
             }
         } else if (now - dueNanos > LATE_TIMER_NANOS) {
             // Answers may be waiting in the socket: they are read before the next check.

@@ -29,7 +29,7 @@ final class Redials {
     private static final double PAUSE_GROWTH = 1.06;
 
     /** A leader that no node has reported for this long gets a new series of redials. */
-    private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SERIES_EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** For about this long, followers still report a leader that has died. */
     private static final long ELECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
@@ -39,11 +39,12 @@ final class Redials {
 
     private final RandomGenerator random;
     private final Map<Address, Series> byLeader = new HashMap<>();
-    private @Nullable Series current;
+    private @Nullable Series currentSeries;
     private boolean mayBeElecting;
-    private long lostNanos;
+    private long leaderLostNanos;
     private @Nullable Address lostLeader;
 
+    /** The redials for one leader. */
     private final class Series {
         private final Backoff pauses =
                 new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, PAUSE_GROWTH, random);
@@ -56,53 +57,53 @@ final class Redials {
     }
 
     /**
-     * Records that the connection to the leader broke. The next leader to be reported is probably
-     * the dead one.
+     * Records that the connection to the leader broke. Followers will probably keep reporting that leader for a while.
      */
     void leaderLost(long nowNanos) {
         mayBeElecting = true;
-        lostNanos = nowNanos;
+        leaderLostNanos = nowNanos;
         lostLeader = null;
     }
 
     /** Records that a node reported a leader whose advertised address is unreachable. */
-    void leaderNamed(Address leader, long nowNanos) {
-        byLeader.values().removeIf(series -> nowNanos - series.lastReportedNanos > FORGET_NANOS);
-        current = null;
+    void onLeaderReported(Address leader, long nowNanos) {
+        byLeader.values().removeIf(series -> nowNanos - series.lastReportedNanos > SERIES_EXPIRY_NANOS);
+        currentSeries = null;
         if (isProbablyDead(leader, nowNanos)) {
             return;
         }
         if (byLeader.containsKey(leader) || byLeader.size() < MAX_LEADERS) {
             Series series = byLeader.computeIfAbsent(leader, unknown -> new Series());
             series.lastReportedNanos = nowNanos;
-            current = series;
+            currentSeries = series;
         }
     }
 
+    /** Whether the reported leader is probably the one that was just lost. The first address that is reported after a loss is assumed to be the lost leader's. */
     private boolean isProbablyDead(Address leader, long nowNanos) {
         if (lostLeader == null) {
             lostLeader = leader;
         }
-        return mayBeElecting && nowNanos - lostNanos < ELECTION_NANOS && leader.equals(lostLeader);
+        return mayBeElecting && nowNanos - leaderLostNanos < ELECTION_NANOS && leader.equals(lostLeader);
     }
 
     /**
      * Stops redialing, because the leader was found, there is none, or redialing cannot reach it.
      */
     void stop() {
-        current = null;
+        currentSeries = null;
     }
 
     boolean isDue() {
-        return current != null && current.remainingRedials > 0;
+        return currentSeries != null && currentSeries.remainingRedials > 0;
     }
 
     /** Returns the pause before the next redial. Requires {@link #isDue}. */
     long nextPauseNanos() {
-        if (current == null) {
+        if (currentSeries == null) {
             throw new IllegalStateException("no redial is due");
         }
-        current.remainingRedials--;
-        return current.pauses.nextNanos();
+        currentSeries.remainingRedials--;
+        return currentSeries.pauses.nextNanos();
     }
 }

@@ -26,12 +26,8 @@ public final class SearchLog {
         this.endpoints = endpoints;
     }
 
-    /**
-     * Records that the client left a node or was refused by it. If it had stayed with the node for
-     * a minute, this counts as a new search, because an idle client stays with any node that
-     * responds.
-     */
-    void notServed(long nowNanos) {
+    /** Records that the client disconnected from a node or was refused by it. A failure that comes a minute or more after the previous one starts a new search: an idle client stays with any node that responds, so its last search may have ended without a call to {@link #leaderFound}. */
+    void recordFailure(long nowNanos) {
         boolean isSameSearch = isSearching && nowNanos - lastFailureNanos < WARNING_INTERVAL_NANOS;
         lastFailureNanos = nowNanos;
         if (!isSameSearch) {

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Connects to a second node while the leader is <i>quiet</i> (unusually slow to respond), to learn
+ * Connects to a second node while the leader is unusually slow to respond, to learn
  * of a successor as soon as one is elected. A dead host or a partition closes no connection, and
  * looks just like a slow leader. Owned by the loop.
  *
@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
  * extra connection, keeps it while the leader stays slow, and backs off if the connection fails.
  */
 final class SuccessorWatch {
-    /** How long the connection is kept after the leader was last quiet. */
+    /** How long the connection is kept after the leader was last reported as slow. */
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
@@ -43,7 +43,7 @@ final class SuccessorWatch {
     private final Endpoints endpoints;
     private final LeaderLink.Settings settings;
     private final Consumer<Address> onSuccessor;
-    private final Backoff pauses;
+    private final Backoff backoff;
 
     private @Nullable Listener listener;
     private Loop.Timer lingerTimer = Loop.Timer.NONE;
@@ -61,12 +61,12 @@ final class SuccessorWatch {
         this.endpoints = endpoints;
         this.settings = settings;
         this.onSuccessor = onSuccessor;
-        pauses = new Backoff(FIRST_PAUSE_NANOS, LINGER_NANOS, 2, random);
+        backoff = new Backoff(FIRST_PAUSE_NANOS, LINGER_NANOS, 2, random);
         nextConnectNanos = loop.nanoTime();
     }
 
-    /** Starts or continues to listen. Called repeatedly while the leader is quiet. */
-    void leaderQuiet(Address leader, String leaderId) {
+    /** Opens or keeps the connection to a second node. Called repeatedly while the leader is slow. */
+    void onLeaderSlow(Address leader, String leaderId) {
         lingerTimer.cancel();
         lingerTimer = loop.schedule(this::stop, LINGER_NANOS);
         long nowNanos = loop.nanoTime();
@@ -75,21 +75,21 @@ final class SuccessorWatch {
         }
         Address secondNode = endpoints.alternativeTo(leader);
         if (secondNode != null) {
-            nextConnectNanos = nowNanos + pauses.nextNanos();
+            nextConnectNanos = nowNanos + backoff.nextNanos();
             listener = new Listener(secondNode, leader, leaderId);
-            listener.node.open(transport, secondNode);
+            listener.connection.open(transport, secondNode);
         }
     }
 
     void stop() {
         lingerTimer.cancel();
-        pauses.reset();
+        backoff.reset();
         disconnect();
     }
 
     private void disconnect() {
         if (listener != null) {
-            listener.node.close();
+            listener.connection.close();
             listener = null;
         }
     }
@@ -102,12 +102,12 @@ final class SuccessorWatch {
 
     /** The connection to the second node. */
     private final class Listener implements NodeConnection.Owner {
-        private final NodeConnection node = new NodeConnection(loop, settings, this);
+        private final NodeConnection connection = new NodeConnection(loop, settings, this);
         private final Address address;
         private final String leaderId;
 
         /**
-         * The quiet leader's advertised address. If the client may have reached it through a load
+         * The slow leader's advertised address. If the client may have reached it through a load
          * balancer or an alias, this is null until the response to the probe supplies it.
          */
         private @Nullable Address advertisedAddress;
@@ -119,11 +119,11 @@ final class SuccessorWatch {
         }
 
         @Override
-        public void greeted(String nodeId) {
+        public void onHandshakeDone(String nodeId) {
             if (nodeId.equals(leaderId)) {
                 disconnect();
             } else {
-                node.send(PROBE, (response, sentNanos) -> onProbeResponse(response));
+                connection.send(PROBE, (response, sentNanos) -> onProbeResponse(response));
             }
         }
 
@@ -135,8 +135,8 @@ final class SuccessorWatch {
         }
 
         @Override
-        public void leaderNamed(@Nullable Address leader, boolean isPush) {
-            node.dropCalls();
+        public void onLeaderReported(@Nullable Address leader, boolean isPush) {
+            connection.dropCalls();
             if (advertisedAddress == null && !isPush) {
                 advertisedAddress = leader;
             } else if (leader != null && !leader.equals(advertisedAddress)) {
@@ -146,7 +146,7 @@ final class SuccessorWatch {
         }
 
         @Override
-        public void late(String reason) {
+        public void onHandshakeLate(String reason) {
             disconnect();
         }
 
@@ -161,10 +161,10 @@ final class SuccessorWatch {
         }
 
         @Override
-        public void quiet() {}
+        public void onSlowResponses() {}
 
         @Override
-        public void membersNamed(List<Address> members) {}
+        public void onMembersReported(List<Address> members) {}
 
         @Override
         public void pushed(Response response) {}

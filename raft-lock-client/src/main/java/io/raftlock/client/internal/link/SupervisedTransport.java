@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The connections of one {@linkplain SupervisedLoop.Generation generation} of a client. They stop
- * sending and receiving when the generation fails. Owned by the loop.
+ * The connections of one {@linkplain SupervisedLoop.Generation generation} of a client, that is, of its life between two internal failures. They stop sending and receiving at the next such failure. Owned by the loop.
  */
 public final class SupervisedTransport implements Transport {
     private final Transport transport;
@@ -37,8 +36,7 @@ public final class SupervisedTransport implements Transport {
     @Override
     public void reset() {
         for (SupervisedConnection connection : List.copyOf(openConnections)) {
-            // Removed first, so that a connection that cannot be closed does not prevent every
-            // restart.
+            // Removed first: if abort() throws, the next restart attempt skips this connection.
             openConnections.remove(connection);
             if (connection.socket != null) {
                 connection.socket.abort();

@@ -3,13 +3,13 @@ package io.raftlock.client.internal.link;
 import io.raftlock.connection.FrameChannel;
 import io.raftlock.protocol.RequestFrame;
 
-/** Connections to nodes. All calls and events are on the client's loop. */
+/** Opens connections to nodes. All calls and events are on the client's loop. */
 public interface Transport {
 
     /** Starts to connect. The listener is never called before this method returns. */
     Connection connect(Address address, Listener listener);
 
-    /** Forgets all work in progress, after a failure of the client. */
+    /** Discards all work in progress after an internal failure of the client. */
     default void reset() {}
 
     /** One connection, established or not. */
@@ -20,7 +20,7 @@ public interface Transport {
         /** Closes the connection without telling the listener. */
         void close();
 
-        /** Closes the connection after a failure of the client, even if its thread has died. */
+        /** Closes the connection after a failure of the client, even if the I/O thread has died. */
         default void abort() {
             close();
         }

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * One call that acquires a lock. Owned by the loop, but any thread may give it up. Its promise
+ * One call that acquires a lock. Owned by the loop, but any thread may {@linkplain #giveUp give up} waiting for it. Its promise
  * completes with the hold, or empty if the lock was not available.
  */
 public final class AcquireCall extends NumberedRequest {
@@ -38,6 +38,7 @@ public final class AcquireCall extends NumberedRequest {
     private final @Nullable Timeout timeout;
     private Loop.Timer timer = Loop.Timer.NONE;
     private Runnable onTimeout = () -> {};
+    /** Whether the timeout has passed but the call still awaits a response; see {@link #timedOut}. */
     private boolean isInResponseGracePeriod;
     private Stage stage = Stage.REQUESTED;
     private @Nullable CancelCall cancel;
@@ -56,8 +57,8 @@ public final class AcquireCall extends NumberedRequest {
      */
     private @Nullable Supplier<RuntimeException> unavailableException;
 
-    /** Set before the call is shared with other threads. */
-    private long begunNanos;
+    /** When the caller began to wait. Set before the call is shared with other threads. */
+    private long waitStartNanos;
 
     /** The enclosing hold, if any. Set before the call is shared with other threads. */
     private @Nullable Hold enclosingHold;
@@ -93,7 +94,7 @@ public final class AcquireCall extends NumberedRequest {
         UNLIMITED
     }
 
-    /** State of the acquire in the cluster, whatever its caller has been told. */
+    /** The state of the acquire in the cluster, which may differ from the result that the caller got. */
     public enum Stage {
         REQUESTED,
         QUEUED,
@@ -101,10 +102,11 @@ public final class AcquireCall extends NumberedRequest {
         ENDED
     }
 
-    /**
-     * @param timeout the timeout for the loop to enforce, or null if the caller enforces it
+    /** Creates a call that has not been submitted yet.
+ *
+ * @param timeout the timeout for the loop to enforce, or null if the caller enforces it
      * @param openCalls the client's open calls
-     */
+      */
     public AcquireCall(
             AcquireSpec spec,
             WaitMode waitMode,
@@ -155,7 +157,7 @@ public final class AcquireCall extends NumberedRequest {
         return owner == owner() && !Collections.disjoint(names, lock().names());
     }
 
-    /** Whether the call takes up a {@link DetachedHold}. */
+    /** Whether the call is a <i>take-up</i>: one that takes over a {@link DetachedHold}. */
     public boolean isTakeUp() {
         return spec.detached() != null;
     }
@@ -190,7 +192,7 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Records which async releases precede this acquire. Called before the acquire gets its request
+     * Records that this acquire follows the async releases up to the given one. Called before the acquire gets its request
      * number.
      *
      * @param release the sequence number of the latest async release, or 0 if none is outstanding
@@ -255,7 +257,7 @@ public final class AcquireCall extends NumberedRequest {
      */
     public void stage(Stage next) {
         if (stage == Stage.REQUESTED && wasSentOnce()) {
-            roundTrip.answered(lastSentNanos());
+            roundTrip.recordResponse(lastSentNanos());
         }
         stage = next;
     }
@@ -275,13 +277,9 @@ public final class AcquireCall extends NumberedRequest {
         }
     }
 
-    /**
-     * Handles the caller's timeout. A try gets a <i>response grace period</i> while its first
-     * response may still arrive, because the timeout only limits queueing and a free lock should
-     * still be acquired.
-     */
+    /** Handles the caller's timeout. If a {@linkplain #isTry try} still expects its first response, it waits a little longer, for the <i>response grace period</i>. The timeout only limits queueing, so a free lock should still be acquired. */
     public void timedOut(Loop loop) {
-        if (!isInResponseGracePeriod && timeoutFailure() == null && isFirstAnswerDue()) {
+        if (!isInResponseGracePeriod && timeoutFailure() == null && expectsFirstResponse()) {
             isInResponseGracePeriod = true;
             timer = loop.schedule(this::endAfterTimeout, roundTrip.graceNanos());
         } else {
@@ -289,7 +287,7 @@ public final class AcquireCall extends NumberedRequest {
         }
     }
 
-    private boolean isFirstAnswerDue() {
+    private boolean expectsFirstResponse() {
         Session session = session();
         return stage == Stage.REQUESTED && session != null && session.hasLeader();
     }
@@ -347,7 +345,7 @@ public final class AcquireCall extends NumberedRequest {
         return session != null && session.isBehindRelease(this);
     }
 
-    /** Sets the exception for a timeout at which the lock is not known to be held. */
+    /** Makes a timeout fail with the given exception if the cause may be an unavailable cluster, that is, unless the lock is known to be held. */
     public void failIfUnavailable(Supplier<RuntimeException> exception) {
         unavailableException = exception;
     }
@@ -356,6 +354,7 @@ public final class AcquireCall extends NumberedRequest {
         return timeout == null ? null : timeout.failure;
     }
 
+    /** Delivers the result. Returns false if the call had already completed, failed or been given up. */
     public boolean complete(Optional<Hold> hold) {
         timer.cancel();
         if (hold.isPresent()) {
@@ -364,7 +363,7 @@ public final class AcquireCall extends NumberedRequest {
         }
         boolean isFirst = promise.complete(hold);
         if (isFirst) {
-            openCalls.settled(
+            openCalls.recordOutcome(
                     this,
                     hold.isPresent()
                             ? ClientMetrics.Outcome.ACQUIRED
@@ -379,40 +378,40 @@ public final class AcquireCall extends NumberedRequest {
         timer.cancel();
         boolean isFirst = promise.fail(exception);
         if (isFirst) {
-            openCalls.failed(this, exception);
+            openCalls.recordFailure(this, exception);
         }
         return isFirst;
     }
 
     /**
-     * Gives up the call. Returns false if it was already settled. Any thread.
+     * Records that the caller has stopped waiting. Returns false if it was already settled. Any thread.
      *
      * @param outcome the outcome as the caller sees it
      */
     public boolean giveUp(ClientMetrics.Outcome outcome) {
         boolean isFirst = promise.giveUp();
         if (isFirst) {
-            openCalls.settled(this, outcome);
+            openCalls.recordOutcome(this, outcome);
         }
         return isFirst;
     }
 
-    /** Gives up a proxy. Returns false if it was already settled. */
+    /** Gives up a {@linkplain AcquireSpec#proxy proxy} that no caller needs any more. Returns false if it was already settled. */
     public boolean abandon() {
         return giveUp(ClientMetrics.Outcome.CANCELLED);
     }
 
     /** Records when the caller began to wait. */
-    void begin(long nowNanos) {
-        begunNanos = nowNanos;
+    void markWaitStart(long nowNanos) {
+        waitStartNanos = nowNanos;
     }
 
-    long begunNanos() {
-        return begunNanos;
+    long waitStartNanos() {
+        return waitStartNanos;
     }
 
     /** Whether a long wait is expected, as for a latch or an election candidate. */
-    boolean isPatient() {
+    boolean expectsLongWait() {
         return options().isPatient || spec.lock().mode().kind() == LockMode.Kind.LATCH;
     }
 
@@ -422,7 +421,7 @@ public final class AcquireCall extends NumberedRequest {
     public boolean isLongWait(long nowNanos, long thresholdNanos) {
         return !hasWarned
                 && stage == Stage.QUEUED
-                && !isPatient()
+                && !expectsLongWait()
                 && nowNanos - queuedNanos() >= thresholdNanos;
     }
 
@@ -441,7 +440,7 @@ public final class AcquireCall extends NumberedRequest {
     /**
      * Starts cancelling an acquire that its caller no longer wants. Loop thread.
      *
-     * @return the cancel to send, or null if it was returned before or nothing is left to cancel
+     * @return the cancel request to send, or null if cancellation has already started or nothing is left to cancel
      */
     public @Nullable CancelCall startCancel() {
         if (cancel != null || stage == Stage.ENDED) {
@@ -462,7 +461,7 @@ public final class AcquireCall extends NumberedRequest {
 
     /**
      * Whether the cancel has been sent. Until then the acquire is still resent, because it may
-     * occupy the slot that the cancel is waiting for.
+     * occupy the {@link RequestSender} slot that the cancel needs.
      */
     @Override
     boolean isSuperseded() {
@@ -486,11 +485,11 @@ public final class AcquireCall extends NumberedRequest {
                 isTry() || triesFirst
                         ? lock().withCaching(isCached, List.of())
                         : lock().untimed().withCaching(isCached, spec.inUse());
-        boolean queue = mayQueue() && !triesFirst;
+        boolean shouldQueue = mayQueue() && !triesFirst;
         ExtraTerms extras =
                 enclosingHold == null || enclosingHold.hasEnded()
                         ? options().extras
                         : options().extras.with(ExtraTerm.NESTED_IN, enclosingHold.number());
-        return extras.addTo(new Request.Acquire(session, number(), answeredUpTo, queue, lock));
+        return extras.addTo(new Request.Acquire(session, number(), answeredUpTo, shouldQueue, lock));
     }
 }

@@ -61,7 +61,7 @@ public final class DescribeCalls {
         }
 
         /** Completes the call if the response has the expected type, and returns whether it did. */
-        boolean read(Response response) {
+        boolean tryComplete(Response response) {
             T result = reader.apply(response);
             return result != null && promise.complete(Optional.of(result));
         }
@@ -151,7 +151,7 @@ public final class DescribeCalls {
     }
 
     private void onResponse(DescribeCall<?> call, Response response) {
-        if (call.read(response)) {
+        if (call.tryComplete(response)) {
             openQueries.remove(call);
             link.checkCredentials();
         } else if (response instanceof Response.LockFree) {

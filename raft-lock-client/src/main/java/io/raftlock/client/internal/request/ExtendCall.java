@@ -45,7 +45,7 @@ public final class ExtendCall extends NumberedRequest {
     }
 
     /**
-     * Applies the new deadline if it is earlier. Called just before sending, since the request can
+     * Applies the new deadline now if it is earlier than the current one. Called just before sending, since the request can
      * take effect from then on.
      */
     public void begin(long nowNanos) {
@@ -57,7 +57,7 @@ public final class ExtendCall extends NumberedRequest {
     }
 
     /**
-     * Restores the old deadline and fails the call. Returns false instead if the hold has ended in
+     * Handles a refusal by restoring the old deadline and failing the call. Does neither, and returns false, if the hold has ended in
      * the meantime.
      */
     public boolean refused(Response.Refused refused) {

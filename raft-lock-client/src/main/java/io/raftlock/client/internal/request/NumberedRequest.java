@@ -45,7 +45,7 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         /** Whether the client is connected to a node that has proved to be the leader. */
         boolean hasLeader();
 
-        /** Whether an earlier async release of one of the call's locks is outstanding. */
+        /** Whether the call follows an async release of one of its locks that the cluster has not yet confirmed. */
         boolean isBehindRelease(AcquireCall call);
     }
 
@@ -54,10 +54,10 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
      * not left waiting.
      */
     public final void begin(SupervisedLoop loop, CallPromise<?> result, Runnable step) {
-        loop.submit(result, this::clientFailed, () -> runOrFail(step));
+        loop.submit(result, this::onClientFailure, () -> runOrFail(step));
     }
 
-    private void clientFailed(Throwable cause) {
+    private void onClientFailure(Throwable cause) {
         failCaller(
                 cause,
                 () -> wasSent() ? Errors.failedAfterSending(cause) : Errors.internalError(cause));
@@ -68,7 +68,7 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         try {
             step.run();
         } catch (RuntimeException thrown) {
-            failed(thrown);
+            failWithInternalError(thrown);
         }
     }
 
@@ -86,7 +86,7 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     }
 
     /** Sets the number, just before the request is sent for the first time. */
-    final void number(long newNumber, long nowNanos) {
+    final void assignNumber(long newNumber, long nowNanos) {
         number = newNumber;
         firstSentNanos = nowNanos;
     }
@@ -105,7 +105,7 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     }
 
     /**
-     * Whether a frame sent at the given time may have carried the current request number. An
+     * Whether the request had been sent under its current number by the given time. An
      * acquire that is sent again under a new number must ignore late responses to the old one.
      */
     public final boolean wasSentBy(long sentNanos) {
@@ -139,7 +139,7 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         return retryCount++;
     }
 
-    /** Whether another request settles this one, so that it must not be sent again. */
+    /** Whether a later request, such as a cancel, has made this one obsolete. An obsolete request must not be resent. */
     boolean isSuperseded() {
         return false;
     }
@@ -149,12 +149,12 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         try {
             Objects.requireNonNull(session).answered(this, response, sentNanos);
         } catch (RuntimeException thrown) {
-            failed(thrown);
+            failWithInternalError(thrown);
         }
     }
 
     /** Reports an exception from the client's own code to the caller. */
-    final void failed(Throwable thrown) {
+    final void failWithInternalError(Throwable thrown) {
         LOG.warn("a call ended with an internal error of the client", thrown);
         if (failCaller(thrown, () -> Errors.internalError(thrown))
                 && this instanceof AcquireCall call

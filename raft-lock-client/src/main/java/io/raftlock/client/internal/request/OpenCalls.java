@@ -9,7 +9,7 @@ import io.raftlock.protocol.LockMode;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Limits and measures a client's pending acquires. For use by any thread. */
+/** Limits and measures a client's <i>open calls</i>: the acquires that have no result yet. For use by any thread. */
 public final class OpenCalls {
     /** The maximum number of pending acquires per client. */
     public static final int MAX = 100_000;
@@ -30,22 +30,22 @@ public final class OpenCalls {
     /** Counts a new call. Returns false if that exceeds the limit. */
     public boolean add(AcquireCall call) {
         if (isMeasured(call)) {
-            call.begin(loop.nanoTime());
+            call.markWaitStart(loop.nanoTime());
             metrics.waiting();
         }
         return count.incrementAndGet() <= MAX;
     }
 
-    void settled(AcquireCall call, ClientMetrics.Outcome outcome) {
+    void recordOutcome(AcquireCall call, ClientMetrics.Outcome outcome) {
         count.decrementAndGet();
         if (isMeasured(call)) {
-            metrics.acquired(call.lock(), outcome, loop.nanoTime() - call.begunNanos());
+            metrics.acquired(call.lock(), outcome, loop.nanoTime() - call.waitStartNanos());
         }
     }
 
-    void failed(AcquireCall call, Supplier<? extends RuntimeException> exception) {
+    void recordFailure(AcquireCall call, Supplier<? extends RuntimeException> exception) {
         boolean isRefused = isMeasured(call) && isRefusal(exception.get());
-        settled(call, isRefused ? ClientMetrics.Outcome.REFUSED : ClientMetrics.Outcome.FAILED);
+        recordOutcome(call, isRefused ? ClientMetrics.Outcome.REFUSED : ClientMetrics.Outcome.FAILED);
     }
 
     private static boolean isRefusal(RuntimeException thrown) {
@@ -53,10 +53,10 @@ public final class OpenCalls {
     }
 
     /**
-     * Whether the wait is measured. Calls that may wait for the life of the application are not.
+     * Whether the wait is measured. Waits that may last as long as the application, such as an election candidate's, are excluded.
      */
     private boolean isMeasured(AcquireCall call) {
-        return metrics != ClientMetrics.NONE && !call.isPatient();
+        return metrics != ClientMetrics.NONE && !call.expectsLongWait();
     }
 
     /** Starts measuring a hold. Must be called before its owner receives it. */

@@ -9,7 +9,7 @@ import io.raftlock.protocol.SessionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Releases a hold, or detaches it. Its promise fails if the hold was lost before the release took
+ * Releases a hold, or <i>detaches</i> it, which leaves the lock reserved for another owner to take over. The promise fails if the hold was lost before the release took
  * effect.
  */
 public final class ReleaseCall extends NumberedRequest {
@@ -19,13 +19,14 @@ public final class ReleaseCall extends NumberedRequest {
     private boolean isAsync;
 
     /**
-     * How long the lock stays reserved after a detach, and the secret that is needed to take it up.
+     * How long the lock stays reserved after a detach, and the secret that the next owner must present.
      */
     public record Reservation(long millis, long secret) {}
 
-    /**
-     * @param reservation null for an ordinary release
-     */
+    /** Creates a release, or a detach if a reservation is given.
+ *
+ * @param reservation null for an ordinary release
+      */
     public ReleaseCall(Hold hold, CallPromise<Hold> promise, @Nullable Reservation reservation) {
         this.hold = hold;
         this.promise = promise;
@@ -63,7 +64,7 @@ public final class ReleaseCall extends NumberedRequest {
     /** Fails the call because the hold was lost before the release took effect. */
     public void lost(LossReason reason) {
         if (hold.wasReleased()) {
-            // Otherwise the loss was counted when the hold ended.
+            // The hold ended as released, so the metrics have not counted this loss yet.
             hold.countLoss(reason);
         }
         promise.fail(() -> hold.lostException(reason));

@@ -3,7 +3,7 @@ package io.raftlock.client.internal.request;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether an async release lingers, waiting briefly for the next acquire. Owned by the
+ * Decides whether an async release <i>lingers</i>: is held back briefly, to be sent together with the next acquire. Owned by the
  * loop.
  *
  * <p>A release and an acquire share a log entry only if they are written together, but the loop
@@ -24,8 +24,8 @@ final class ReleasePacing {
     private boolean awaitsAcquire;
     private long releasedNanos;
 
-    /** Notes a release, and returns whether it lingers. */
-    boolean released(long nowNanos) {
+    /** Records a release, and returns whether it should linger. */
+    boolean recordRelease(long nowNanos) {
         if (awaitsAcquire) {
             streak = 0;
         }
@@ -39,8 +39,8 @@ final class ReleasePacing {
         return awaitsAcquire;
     }
 
-    /** Notes the first acquire after a release. */
-    void acquired(long nowNanos) {
+    /** Records the first acquire after a release. */
+    void recordAcquire(long nowNanos) {
         awaitsAcquire = false;
         streak =
                 nowNanos - releasedNanos < LINGER_NANOS

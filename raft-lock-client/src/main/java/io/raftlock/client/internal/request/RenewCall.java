@@ -12,7 +12,7 @@ public final class RenewCall extends NumberedRequest {
         this.clusterHold = clusterHold;
     }
 
-    /** Returns the cached lock's hold as the cluster knows it. */
+    /** Returns the hold that the cluster granted, which spans all uses of the cached lock. */
     public Hold granted() {
         return clusterHold;
     }

@@ -24,8 +24,7 @@ import java.util.stream.Stream;
  * they are answered. Owned by the loop.
  *
  * <p>The cluster keeps each answer until the client acknowledges it, and limits how many it keeps.
- * So the range of numbers in flight is limited here. Acquires wait for a free slot, and leave some
- * slots to other requests.
+ * The request numbers in flight are therefore limited to a sliding window, with one <i>slot</i> per number. Acquires may fill only part of the window, which leaves room for all other requests. Those are called <i>urgent</i>, and are sent first.
  */
 public final class RequestSender {
     private static final int SLOTS = ProtocolLimits.MAX_UNANSWERED_REQUESTS;
@@ -52,32 +51,34 @@ public final class RequestSender {
 
     private final ReleasePacing pacing = new ReleasePacing();
 
-    /** Sends a lingering release if no other request flushes it first. */
+    /** Sends a release that {@link ReleasePacing} held back, unless another request flushes it first. */
     private Loop.Timer lingerTimer = Loop.Timer.NONE;
 
     private long lastNumber;
+    /** No request up to this number still needs a response. Sent as the acknowledgment. */
     private long answeredUpTo;
 
     /** The session that the connection is attached to, or null. */
     private @Nullable SessionId session;
 
     /**
-     * How often a connection has been attached to the session. Attaching resends all requests,
+     * How many times a connection has been attached to the session. Attaching resends all requests,
      * which makes earlier delayed retries obsolete.
      */
-    private long attachments;
+    private long attachCount;
 
-    private boolean isCheckScheduled;
+    private boolean isOverdueCheckScheduled;
 
-    /**
-     * @param usedNumbers the highest request number already used; numbering continues after it
-     */
-    public RequestSender(Loop loop, LeaderLink link, RandomGenerator random, long usedNumbers) {
+    /** Creates a sender, which sends nothing until {@link #attached} is called.
+ *
+ * @param lastUsedNumber the highest request number already used; numbering continues after it
+      */
+    public RequestSender(Loop loop, LeaderLink link, RandomGenerator random, long lastUsedNumber) {
         this.loop = loop;
         this.link = link;
         this.random = random;
-        lastNumber = usedNumbers;
-        answeredUpTo = usedNumbers;
+        lastNumber = lastUsedNumber;
+        answeredUpTo = lastUsedNumber;
     }
 
     /** Returns the highest number that was used so far. */
@@ -88,9 +89,9 @@ public final class RequestSender {
     /** Sends all pending requests once a connection is attached to the session. */
     public void attached(SessionId sessionId) {
         session = sessionId;
-        attachments++;
+        attachCount++;
         unanswered().forEach(this::send);
-        sendWaiting();
+        flushUnsent();
     }
 
     /** Stops sending because the connection is lost, along with all responses in transit. */
@@ -108,34 +109,34 @@ public final class RequestSender {
 
     public void submit(AcquireCall call) {
         if (pacing.awaitsAcquire()) {
-            pacing.acquired(loop.nanoTime());
+            pacing.recordAcquire(loop.nanoTime());
         }
         if (unsentUrgent.isEmpty() && unsentAcquires.isEmpty() && hasRoom(MAX_ACQUIRES_IN_FLIGHT)) {
             sendFirst(call);
         } else {
             unsentAcquires.add(call);
-            sendWaiting();
+            flushUnsent();
         }
     }
 
     /** Sends a release, a cancel or an extension, ahead of acquires that wait to be sent. */
     public void submitUrgent(NumberedRequest request) {
         unsentUrgent.add(request);
-        sendWaiting();
+        flushUnsent();
     }
 
     /** As {@link #submitUrgent}, but the release may linger: see {@link ReleasePacing}. */
     public void submitAsync(ReleaseCall release) {
         unsentUrgent.add(release);
-        if (pacing.released(loop.nanoTime())) {
-            lingerTimer = loop.schedule(this::sendWaiting, ReleasePacing.LINGER_NANOS);
+        if (pacing.recordRelease(loop.nanoTime())) {
+            lingerTimer = loop.schedule(this::flushUnsent, ReleasePacing.LINGER_NANOS);
         } else {
-            sendWaiting();
+            flushUnsent();
         }
     }
 
     /**
-     * Tells the cluster that a cached lock that it wants back is still in use. Needs no request
+     * Tells the cluster that a recalled cached lock is still in use. Needs no request
      * number and no retry, because the cluster asks again.
      */
     public void reportInUse(LockName name) {
@@ -164,7 +165,7 @@ public final class RequestSender {
         while (answeredUpTo < lastNumber && inFlight[slot(answeredUpTo + 1)] == null) {
             answeredUpTo++;
         }
-        sendWaiting();
+        flushUnsent();
     }
 
     /** Schedules a retry for a busy node, and records the reason in case the caller gives up. */
@@ -175,12 +176,12 @@ public final class RequestSender {
 
     /** Sends the request again under the same number, a little later. */
     public void retry(NumberedRequest request) {
-        long attachment = attachments;
+        long scheduledAttachCount = attachCount;
         long number = request.number();
         Loop.Timer unused =
                 loop.schedule(
                         () -> {
-                            if (attachment == attachments && number == request.number()) {
+                            if (scheduledAttachCount == attachCount && number == request.number()) {
                                 send(request);
                             }
                         },
@@ -221,7 +222,7 @@ public final class RequestSender {
         return requests;
     }
 
-    /** Whether a release or a command has no answer yet. */
+    /** Whether a release or a command has yet to be {@linkplain #settle settled} by a response. */
     public boolean isSettling() {
         return pendingRequests()
                 .anyMatch(
@@ -267,7 +268,7 @@ public final class RequestSender {
         return requests;
     }
 
-    private void sendWaiting() {
+    private void flushUnsent() {
         lingerTimer.cancel();
         lingerTimer = Loop.Timer.NONE;
         while (!unsentUrgent.isEmpty() && hasRoom(MAX_IN_FLIGHT)) {
@@ -286,7 +287,7 @@ public final class RequestSender {
 
     private void sendFirst(NumberedRequest request) {
         lastNumber++;
-        request.number(lastNumber, loop.nanoTime());
+        request.assignNumber(lastNumber, loop.nanoTime());
         inFlight[slot(lastNumber)] = request;
         send(request);
     }
@@ -294,12 +295,12 @@ public final class RequestSender {
     private void send(NumberedRequest request) {
         if (session != null && !request.isAnswered() && !request.isSuperseded()) {
             request.countSend(loop.nanoTime());
-            scheduleCheck();
+            scheduleOverdueCheck();
             try {
                 link.send(request.toRequest(session, answeredUpTo), request);
             } catch (RuntimeException thrown) {
                 // The other requests, which are sent in the same loop iteration, are not affected.
-                request.failed(thrown);
+                request.failWithInternalError(thrown);
             }
         }
     }
@@ -308,15 +309,15 @@ public final class RequestSender {
      * Schedules a check for overdue responses. A response may be lost while others arrive and the
      * connection seems healthy.
      */
-    private void scheduleCheck() {
-        if (!isCheckScheduled) {
-            isCheckScheduled = true;
+    private void scheduleOverdueCheck() {
+        if (!isOverdueCheckScheduled) {
+            isOverdueCheckScheduled = true;
             Loop.Timer unused = loop.schedule(this::resendOverdue, OVERDUE_NANOS);
         }
     }
 
     private void resendOverdue() {
-        isCheckScheduled = false;
+        isOverdueCheckScheduled = false;
         if (session == null) {
             return;
         }
@@ -325,7 +326,7 @@ public final class RequestSender {
             if (now - request.lastSentNanos() >= OVERDUE_NANOS) {
                 send(request);
             }
-            scheduleCheck();
+            scheduleOverdueCheck();
         }
     }
 

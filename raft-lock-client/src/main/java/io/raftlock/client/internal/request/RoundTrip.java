@@ -12,6 +12,7 @@ public final class RoundTrip {
     /** The minimum response grace period; see {@link #graceNanos}. */
     private static final long SHORTEST_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** The maximum response grace period. */
     public static final long LONGEST_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The first answers in a process are slow, because classes are still being loaded. */
@@ -23,7 +24,7 @@ public final class RoundTrip {
     /** The longest recent response time, which decays a little with each answer. */
     private volatile long slowestNanos;
 
-    private volatile boolean isWarm;
+    private volatile boolean isWarmedUp;
     private int answerCount;
 
     public RoundTrip(Loop loop) {
@@ -34,7 +35,7 @@ public final class RoundTrip {
      * Records a response time. An outlier barely raises the usual time, because a pause of the
      * leader or of this process does not predict the next response.
      */
-    void answered(long sentNanos) {
+    void recordResponse(long sentNanos) {
         long sampleNanos = loop.nanoTime() - sentNanos;
         long usual = usualNanos;
         if (answerCount == 0) {
@@ -46,18 +47,17 @@ public final class RoundTrip {
         }
         usualNanos = usual;
         slowestNanos = Math.max(sampleNanos, slowestNanos - slowestNanos / 32);
-        if (!isWarm) {
+        if (!isWarmedUp) {
             answerCount++;
-            isWarm = answerCount > WARM_UP_ANSWERS;
+            isWarmedUp = answerCount > WARM_UP_ANSWERS;
         }
     }
 
     /**
-     * Returns how a timed acquire should wait. If its timeout is shorter than an answer usually
-     * takes, it does not queue: the lock would be granted to a caller who has given up.
+     * Returns how a timed acquire should wait. An acquire whose timeout is shorter than the usual response time does not queue: the lock would be granted to a caller who has given up.
      */
     public AcquireCall.WaitMode waitModeFor(long timeoutNanos) {
-        return isWarm && timeoutNanos < usualNanos
+        return isWarmedUp && timeoutNanos < usualNanos
                 ? AcquireCall.WaitMode.NONE
                 : AcquireCall.WaitMode.LIMITED;
     }

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** A session's acquires that are known to be queued in the cluster. Owned by the loop. */
 final class AcquireQueue {
-    /** Keyed by request number, in the order in which keep-alives ask about them. */
+    /** Keyed by request number, in polling order; see {@link #nextNumbersToPoll}. */
     private final Map<Long, AcquireCall> calls = new LinkedHashMap<>();
 
     void add(AcquireCall call) {
@@ -41,10 +41,10 @@ final class AcquireQueue {
     }
 
     /**
-     * Returns the request numbers that the next keep-alive asks about. If there are more than the
+     * Returns the request numbers whose status the next keep-alive polls, in case a grant was lost in transit. If there are more than the
      * limit, successive calls rotate through them.
      */
-    List<Long> nextPending(int limit) {
+    List<Long> nextNumbersToPoll(int limit) {
         int count = Math.min(calls.size(), limit);
         List<Long> numbers = new ArrayList<>(count);
         Iterator<Long> oldest = calls.keySet().iterator();

@@ -24,7 +24,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
- * Tracks outstanding async releases, and the calls that are deferred until they finish. Owned by
+ * Tracks <i>async releases</i>, whose callers do not wait for the cluster's response, and defers other calls that must not overtake them. Owned by
  * the loop; any thread may {@link #tryStart} a release.
  */
 public final class AsyncReleases {
@@ -96,7 +96,7 @@ public final class AsyncReleases {
     }
 
     /** Returns the sequence number of the latest release, or 0 if none is outstanding. */
-    long latest() {
+    long latestSequence() {
         return isEmpty() ? 0 : lastSequence;
     }
 
@@ -118,13 +118,12 @@ public final class AsyncReleases {
     }
 
     /** Returns the owner's holds whose releases are outstanding. */
-    List<Hold> of(long owner) {
+    List<Hold> holdsBeingReleasedBy(long owner) {
         return isEmpty() ? List.of() : byOwner.getOrDefault(owner, List.of());
     }
 
     /**
-     * Runs a step of a call once the releases that are outstanding now have ended, in whatever way.
-     * Later releases do not delay it.
+     * Runs a step of a call once the releases that are outstanding now have succeeded or failed. Later releases do not delay the step.
      */
     public void afterOutstanding(Object call, Runnable step) {
         if (isEmpty()) {

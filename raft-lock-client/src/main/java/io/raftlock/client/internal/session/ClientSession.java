@@ -29,12 +29,12 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * One session of a client: its requests, waiting acquires and holds. Begins before the cluster has
- * opened it, and is replaced by another one when it ends. Owned by the loop; any thread may read
+ * One session of a client: its requests, waiting acquires and holds. An instance exists before the cluster has opened the session, and is not reused after the session ends. Owned by the loop; any thread may read
  * its lease.
  */
 public final class ClientSession implements Lender, NumberedRequest.Session {
     private final Loop loop;
+    /** The client's life between two internal failures. The session ends with it. */
     private final SupervisedLoop.Generation generation;
     private final InternalLimits limits;
     private final RequestSender sender;
@@ -59,7 +59,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
      */
     record Leftovers(List<AcquireCall> unsent, List<ReleaseCall> releases, long lastNumber) {}
 
-    /** The owner of the session. */
+    /** Receives the session's events; implemented by {@link SessionKeeper}. */
     interface Keeper {
         /**
          * Called when the cluster has confirmed the session, which extends the lease unless it has
@@ -81,21 +81,22 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         void lost(ClientSession session, LossReason reason, String explanation);
     }
 
-    /**
-     * @param usedNumbers the highest request number already used. Numbers are not reused, because
+    /** Creates a session that the cluster has not opened yet.
+ *
+ * @param lastUsedNumber the highest request number already used. Numbers are not reused, because
      *     late messages may refer to requests of the previous session
-     */
+      */
     ClientSession(
             ClientContext context,
             LeaderLink link,
-            long usedNumbers,
+            long lastUsedNumber,
             AsyncReleases asyncReleases,
             Keeper keeper) {
         RandomGenerator secrets = context.platform().secrets();
         this.loop = context.loop();
         this.generation = context.loop().generation();
         this.limits = context.platform().limits();
-        this.sender = new RequestSender(loop, link, context.platform().random(), usedNumbers);
+        this.sender = new RequestSender(loop, link, context.platform().random(), lastUsedNumber);
         this.secret = new SessionSecret(secrets.nextLong(), secrets.nextLong());
         this.keeper = keeper;
         this.asyncReleases = asyncReleases;
@@ -119,31 +120,26 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return Optional.ofNullable(openState).map(OpenState::id);
     }
 
-    /** Any thread. */
-    @Override
-    public boolean isLeaseLive(long nowNanos) {
+    @Override public boolean isLeaseLive(long nowNanos) {
         OpenState current = openState;
         return current != null && !generation.hasFailed() && current.lease.isLive(nowNanos);
     }
 
-    /** Any thread. */
-    @Override
-    public long leaseLeftNanos(long nowNanos) {
+    @Override public long leaseLeftNanos(long nowNanos) {
         OpenState current = openState;
         return current == null || generation.hasFailed() ? 0 : current.lease.leftNanos(nowNanos);
     }
 
     /**
-     * Returns why the lease ended. An ending session expires its lease before its holds, and both
-     * must report the same reason.
+     * Returns why the lease ended. If the session has ended, this is the session's end reason: {@link #end} expires the lease before it ends the holds, and a hold must report the same reason throughout.
      */
     @Override
     public LossReason leaseEnd() {
-        return Objects.requireNonNullElse(ended(), LossReason.LEASE_RAN_OUT);
+        return Objects.requireNonNullElse(endReason(), LossReason.LEASE_RAN_OUT);
     }
 
     /** Returns why the session ended, or null. Any thread. */
-    @Nullable LossReason ended() {
+    @Nullable LossReason endReason() {
         LossReason reason = endReason;
         return reason == null && generation.hasFailed() ? LossReason.SESSION_EXPIRED : reason;
     }
@@ -178,10 +174,12 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         openState = new OpenState(id, new Lease(ttlNanos, sentNanos));
     }
 
+    /** Starts sending requests, now that a connection is attached to the session. */
     void attached() {
         id().ifPresent(sender::attached);
     }
 
+    /** Stops sending requests, because the connection is lost. */
     void detached() {
         sender.detached();
     }
@@ -199,7 +197,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     /** Adds a call that waits in this client, and is not sent. */
     void joinLocally(AcquireCall call) {
         call.join(this);
-        call.follow(asyncReleases.latest(), false);
+        call.follow(asyncReleases.latestSequence(), false);
     }
 
     boolean isAttached() {
@@ -216,7 +214,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     }
 
     public void release(ReleaseCall call) {
-        LossReason reason = ended();
+        LossReason reason = endReason();
         if (reason != null) {
             call.lost(reason);
             return;
@@ -233,14 +231,15 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     }
 
     public void extend(ExtendCall call) {
-        LossReason reason = ended();
+        LossReason reason = endReason();
         if (reason != null) {
             call.lost(reason);
             return;
         }
         Hold hold = call.hold();
         if (hold.cached() != null && holds.evictAndGet(hold.number()) != hold) {
-            // The cluster would apply the new deadline to the next use of the cached lock.
+            // This use of the cached lock is over. If the request were sent, the cluster would
+            // apply the new deadline to the next use.
             call.lost(Objects.requireNonNullElse(hold.lossReason(), LossReason.NO_LONGER_HELD));
             return;
         }
@@ -261,42 +260,39 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
 
     @Override
     public void giveUp(AcquireCall call) {
-        if (ended() == null) {
+        if (endReason() == null) {
             acquires.giveUp(call);
         }
     }
 
-    /** Whether a call waits for a lock. */
-    boolean isInQueue() {
-        return acquires.isInQueue();
+    /** Whether any acquire is queued in the cluster. */
+    boolean hasQueuedAcquires() {
+        return acquires.hasQueuedAcquires();
     }
 
-    /** Returns the acquires that the next keep-alive asks about. */
-    List<Long> nextPending() {
-        return acquires.nextPending();
+    /** Returns the request numbers whose status the next keep-alive polls. */
+    List<Long> nextNumbersToPoll() {
+        return acquires.nextNumbersToPoll();
     }
 
     /** Returns the numbers of all acquires that wait in the cluster, and of {@link LapsedHolds}. */
-    List<Long> allPending() {
-        return acquires.allPending();
+    List<Long> allNumbersToPoll() {
+        return acquires.allNumbersToPoll();
     }
 
-    /** Returns the numbers of the holds that are not cached. */
+    /** Returns the request numbers under which the uncached holds were acquired. */
     List<Long> heldNumbers() {
         return holds.numbers();
     }
 
     /** Returns the acquires that are waiting for a lock or for the cluster. */
     public List<AcquireCall> waitingCalls() {
-        return acquires.waiting();
+        return acquires.waitingCalls();
     }
 
-    /**
-     * Cancels the {@linkplain AcquireCall#isTakeUp take-ups} whose callers have not received their
-     * grants, and fails those callers.
-     */
+    /** Cancels and fails all pending <i>take-ups</i>: acquires that take over a detached hold. */
     public void cancelTakeUps() {
-        for (AcquireCall call : acquires.waiting()) {
+        for (AcquireCall call : acquires.waitingCalls()) {
             if (call.isTakeUp()) {
                 call.fail(Errors::closed);
                 giveUp(call);
@@ -304,15 +300,12 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         }
     }
 
-    /** Whether a detach, or the cancel of a take-up, waits for its answer. */
+    /** Whether a request that leaves a lock reserved is awaiting its response: a detach, or the cancel of a {@linkplain #cancelTakeUps take-up}. */
     public boolean isReserving() {
         return sender.isDetaching() || sender.cancelling().anyMatch(AcquireCall::isTakeUp);
     }
 
-    /**
-     * Whether nothing is held and no release, detach, command or cancelled take-up waits for its
-     * answer.
-     */
+    /** Whether nothing is held, and no release, command or {@linkplain #isReserving reservation} is awaiting its response. */
     public boolean isIdle() {
         return holds.isEmpty() && !sender.isSettling() && !isReserving();
     }
@@ -346,7 +339,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     public void holdEnded(Hold hold, LossReason reason) {
         holds.lapse(hold, reason);
         if (reason == LossReason.FORCED) {
-            holds.graceEnded(hold);
+            holds.onRevocationGraceEnded(hold);
         }
     }
 
@@ -368,7 +361,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         if (hold != null) {
             holds.lose(hold, reason);
         } else if (endReason == null) {
-            acquires.gone(number, reason);
+            acquires.endQueued(number, reason);
         }
     }
 
@@ -414,7 +407,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     }
 
     /**
-     * Ends the session after a failure of the client. Relies on no invariant, and sends nothing.
+     * Ends the session after a failure of the client. Tolerates inconsistent state, and sends nothing.
      *
      * @return the highest request number that it used
      */

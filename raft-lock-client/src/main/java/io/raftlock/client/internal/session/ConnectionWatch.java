@@ -10,8 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Watches whether a leader serves the client, and reports when none has for longer than a change of
- * leader takes. Owned by the loop.
+ * Watches whether a leader serves the client, and reports a disconnection once the client has been without one for longer than a failover takes. Owned by the loop.
  */
 final class ConnectionWatch {
     private final Loop loop;
@@ -24,10 +23,11 @@ final class ConnectionWatch {
     private boolean isProbing;
     private boolean isClosed;
 
-    /**
-     * @param toleranceNanos how long an interruption lasts before it is reported
+    /** Creates a watch with no interruption in progress.
+ *
+ * @param toleranceNanos how long an interruption lasts before it is reported
      * @param failures describes the nodes and the last failure of each
-     */
+      */
     ConnectionWatch(
             Loop loop,
             SessionEvents events,
@@ -42,7 +42,7 @@ final class ConnectionWatch {
     }
 
     /** Records that no leader serves the client. */
-    void interrupted() {
+    void serviceInterrupted() {
         if (!isServiceInterrupted && !isClosed) {
             isServiceInterrupted = true;
             timer = loop.schedule(this::reportDisconnected, toleranceNanos);
@@ -58,13 +58,13 @@ final class ConnectionWatch {
     void askForLeader(Consumer<DescribeCalls.DescribeCall<?>> sendQuery) {
         if (isServiceInterrupted && !isProbing && !isClosed) {
             isProbing = true;
-            sendQuery.accept(DescribeCalls.ping(CallPromise.withCallback(this::leaderAnswered)));
+            sendQuery.accept(DescribeCalls.ping(CallPromise.withCallback(this::onProbeResponse)));
         }
     }
 
-    private void leaderAnswered() {
+    private void onProbeResponse() {
         isProbing = false;
-        served();
+        serviceRestored();
     }
 
     private void reportDisconnected() {
@@ -75,7 +75,7 @@ final class ConnectionWatch {
     }
 
     /** Records that a leader has responded. */
-    void served() {
+    void serviceRestored() {
         if (isClosed) {
             return;
         }
@@ -87,7 +87,7 @@ final class ConnectionWatch {
         }
     }
 
-    /** Reports that no node is confirming the session, though one may be connected. */
+    /** Reports that the session is <i>suspect</i>: its keep-alives are not being acknowledged, although a node may be connected. */
     void suspect(Duration remainingLease) {
         timer.cancel();
         isServiceInterrupted = true;
@@ -97,7 +97,7 @@ final class ConnectionWatch {
 
     /** Reports that a suspect session has been confirmed again. */
     void recovered() {
-        served();
+        serviceRestored();
         events.recovered();
     }
 

@@ -16,20 +16,17 @@ import java.util.function.Consumer;
 /** Sends the keep-alives of a session, more often while calls wait for locks. Owned by the loop. */
 final class KeepAlives {
     /**
-     * The normal rate. A session becomes suspect if it goes unconfirmed for a third of its TTL, so
+     * The normal rate. A session is reported as <i>suspect</i> (at risk of being lost) if it goes unconfirmed for a third of its TTL, so
      * at a lower rate a single late keep-alive would make it suspect.
      */
     private static final int KEEP_ALIVES_PER_TTL = 4;
 
     private static final long LONGEST_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /**
-     * The rate while calls are queued. The next keep-alive detects a leader that has vanished, and
-     * the first one to the next leader returns the grants whose pushes were lost.
-     */
-    private static final int KEEP_ALIVES_PER_TTL_IN_QUEUE = 6;
+    /** The rate while acquires are queued. It is higher because waiters rely on keep-alives to detect a dead leader, and to fetch from its successor any grants that were lost in transit. */
+    private static final int KEEP_ALIVES_PER_TTL_WHILE_QUEUED = 6;
 
-    private static final long LONGEST_PERIOD_IN_QUEUE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long LONGEST_PERIOD_WHILE_QUEUED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Loop loop;
     private final LeaderLink link;
@@ -38,7 +35,7 @@ final class KeepAlives {
     private Loop.Timer timer = Loop.Timer.NONE;
     private long dueNanos;
     private long periodNanos;
-    private long periodInQueueNanos;
+    private long periodWhileQueuedNanos;
 
     KeepAlives(Loop loop, LeaderLink link, ClientSession.Keeper keeper, LongWaits longWaits) {
         this.loop = loop;
@@ -49,8 +46,8 @@ final class KeepAlives {
 
     void start(ClientSession session, long ttlNanos) {
         periodNanos = Math.min(ttlNanos / KEEP_ALIVES_PER_TTL, LONGEST_PERIOD_NANOS);
-        periodInQueueNanos =
-                Math.min(ttlNanos / KEEP_ALIVES_PER_TTL_IN_QUEUE, LONGEST_PERIOD_IN_QUEUE_NANOS);
+        periodWhileQueuedNanos =
+                Math.min(ttlNanos / KEEP_ALIVES_PER_TTL_WHILE_QUEUED, LONGEST_PERIOD_WHILE_QUEUED_NANOS);
         schedule(session);
     }
 
@@ -59,8 +56,8 @@ final class KeepAlives {
     }
 
     /** Brings the next keep-alive forward, if necessary, when a call is queued. */
-    void queued(ClientSession session) {
-        if (dueNanos - loop.nanoTime() > periodInQueueNanos) {
+    void onAcquireQueued(ClientSession session) {
+        if (dueNanos - loop.nanoTime() > periodWhileQueuedNanos) {
             schedule(session);
         }
     }
@@ -70,12 +67,12 @@ final class KeepAlives {
         return periodNanos;
     }
 
-    long periodInQueueNanos() {
-        return periodInQueueNanos;
+    long periodWhileQueuedNanos() {
+        return periodWhileQueuedNanos;
     }
 
     private void schedule(ClientSession session) {
-        long delayNanos = session.isInQueue() ? periodInQueueNanos : periodNanos;
+        long delayNanos = session.hasQueuedAcquires() ? periodWhileQueuedNanos : periodNanos;
         timer.cancel();
         dueNanos = loop.nanoTime() + delayNanos;
         timer =
@@ -89,15 +86,12 @@ final class KeepAlives {
 
     /** Sends a keep-alive now, if the session is attached to a connection. */
     void send(ClientSession session) {
-        sendKeepAlive(session, session.nextPending(), keptAlive -> warnIfNeeded(session));
+        sendKeepAlive(session, session.nextNumbersToPoll(), keptAlive -> warnIfNeeded(session));
     }
 
-    /**
-     * Asks about all pending acquires, since messages that the leader pushed about them may have
-     * been lost with the previous connection.
-     */
+    /** Polls the status of all pending acquires after a reconnect, since notifications from the leader may have been lost with the previous connection. */
     void catchUp(ClientSession session) {
-        List<List<Long>> pages = session.limits().pages(session.allPending());
+        List<List<Long>> pages = session.limits().pages(session.allNumbersToPoll());
         sendKeepAlive(
                 session,
                 pages.get(0),
@@ -108,10 +102,7 @@ final class KeepAlives {
         sendPages(session, pages.subList(1, pages.size()));
     }
 
-    /**
-     * Asks about all holds if the response may be incomplete, since the cluster repeats only its
-     * latest forced releases.
-     */
+    /** Polls the status of all holds if the response may have omitted a forced release. Unless asked about a hold, the cluster reports only the most recent forced releases. */
     private void checkHolds(ClientSession session, Response.KeptAlive keptAlive) {
         if (keptAlive.gone().size() >= InternalLimits.FORCED_RELEASES_KEPT) {
             sendPages(session, session.limits().pages(session.heldNumbers()));
@@ -145,7 +136,7 @@ final class KeepAlives {
 
     private void onResponse(ClientSession session, Response response, long sentNanos) {
         if (response instanceof Response.KeptAlive keptAlive) {
-            session.updates().keptAlive(keptAlive, sentNanos);
+            session.updates().onKeepAliveResponse(keptAlive, sentNanos);
         } else if (response instanceof Response.Refused refused
                 && refused.code() == ErrorCode.SESSION_EXPIRED) {
             keeper.lost(session, LossReason.SESSION_EXPIRED, refused.message());

@@ -10,11 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds that have expired by this client's clock but may still exist in the cluster. The cluster
- * clock expires them later, and stops while there is no leader. Owned by the loop.
+ * The <i>lapsed</i> holds: those that have expired by this client's clock but may still exist in the cluster. The cluster ends them later, by its own clock, which stops while there is no leader. Owned by the loop.
  */
 final class LapsedHolds {
-    /** Keyed by acquire number, oldest loss first. */
+    /** Keyed by the acquire's request number, oldest loss first. */
     private final Map<Long, Hold> byNumber = new LinkedHashMap<>();
 
     private final Map<Long, List<Hold>> byOwner = new HashMap<>();
@@ -38,14 +37,14 @@ final class LapsedHolds {
     }
 
     /** Returns the lapsed holds of the call's owner on any of the requested locks. */
-    List<Hold> blocking(AcquireCall call) {
+    List<Hold> conflictingWith(AcquireCall call) {
         List<Hold> holds = byOwner.isEmpty() ? null : byOwner.get(call.owner());
         return holds == null
                 ? List.of()
                 : holds.stream().filter(hold -> call.overlaps(hold.owner(), hold.names())).toList();
     }
 
-    /** Returns the acquire numbers of the oldest lapsed holds. */
+    /** Returns the request numbers of the oldest lapsed holds. */
     List<Long> numbers(int max) {
         return byNumber.keySet().stream().limit(max).toList();
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Lease {
     private static final long EXPIRED = Long.MIN_VALUE;
 
-    /** The clocks of client and leader may drift apart by one part in this many. */
+    /** Shortens the lease by 1 % of the TTL, to allow for clock drift between client and leader. */
     private static final int DRIFT_DIVISOR = 100;
 
     private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -22,7 +22,9 @@ final class Lease {
     private final AtomicLong endNanos;
 
     /**
-     * @param ttlNanos how long the cluster keeps the session after it last heard from the client
+     * Starts the lease of a newly opened session.
+ *
+ * @param ttlNanos how long the cluster keeps the session after it last heard from the client
      * @param sentNanos when the frame that opened the session was sent
      */
     Lease(long ttlNanos, long sentNanos) {

@@ -8,8 +8,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Watches the lease of a session: reports when a renewal is overdue, succeeds again or comes too
- * late, and disconnects from a node that stops acknowledging keep-alives. Owned by the loop.
+ * Watches the lease of a session, and reports when the session becomes <i>suspect</i> (its renewal is overdue), recovers or is lost. Also disconnects from a node that stops acknowledging keep-alives. Owned by the loop.
  */
 final class LeaseWatch {
     private static final ClientLog LOG = new ClientLog(LeaseWatch.class);
@@ -25,9 +24,10 @@ final class LeaseWatch {
     /** When the last confirmation arrived, regardless of when its request was sent. */
     private long confirmedNanos;
 
-    /**
-     * @param onExpiry handles the end of the lease
-     */
+    /** Creates a watch, which does nothing until {@link #start}.
+ *
+ * @param onExpiry handles the end of the lease
+      */
     LeaseWatch(
             Loop loop,
             LeaderLink link,
@@ -63,7 +63,7 @@ final class LeaseWatch {
         if (delayNanos == 0) {
             handleSuspect(session, nowNanos);
             delayNanos =
-                    Math.min(session.leaseLeftNanos(nowNanos), keepAlives.periodInQueueNanos());
+                    Math.min(session.leaseLeftNanos(nowNanos), keepAlives.periodWhileQueuedNanos());
         }
         timer.cancel();
         timer = loop.schedule(() -> check(session), delayNanos);
@@ -75,8 +75,8 @@ final class LeaseWatch {
             LOG.warn("session {} is suspect: no node has confirmed it", session);
             connectionWatch.suspect(Duration.ofNanos(session.leaseLeftNanos(nowNanos)));
         }
-        // A node that confirms late is better than none: leaving it would lose the answers that are
-        // on the way, and the next node has to be found first.
+        // Stay with a node that is merely slow: disconnecting would lose the responses in transit,
+        // and finding another node takes time.
         if (nowNanos - confirmedNanos > 2 * keepAlives.periodNanos()) {
             link.abandon("did not confirm the session");
         }

@@ -23,11 +23,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The queues in which a session's callers wait for a local hand-off of a cached lock. Owned by the
+ * The queues in which a session's callers wait for a <i>hand-off</i>, which passes a cached lock from one caller to the next without a request to the cluster. Owned by the
  * loop.
  *
  * <p>While the client does not have a lock, one acquire waits in the cluster on behalf of the whole
- * queue. This proxy belongs to no caller, so the queue keeps its place when callers give up. If the
+ * queue. This <i>proxy</i> belongs to no caller, so the client keeps its place in the cluster's queue when callers give up. If the
  * cluster refuses the proxy, each caller asks the cluster itself and gets its own answer.
  */
 final class LocalQueues {
@@ -83,7 +83,7 @@ final class LocalQueues {
     }
 
     /** Queues the call locally. Returns false if it must be sent to the cluster instead. */
-    boolean join(AcquireCall call) {
+    boolean tryEnqueue(AcquireCall call) {
         if (!call.spec().handOff().isEnabled()
                 || !call.mayQueue()
                 || loop.nanoTime() - pausedUntilNanos < 0) {
@@ -111,7 +111,7 @@ final class LocalQueues {
     }
 
     /** Whether callers wait to be handed this hold. */
-    boolean isAwaited(Hold clusterHold) {
+    boolean hasWaitersFor(Hold clusterHold) {
         return isProxyHold(clusterHold) && queues.containsKey(clusterHold.name());
     }
 
@@ -123,7 +123,7 @@ final class LocalQueues {
         return clusterHold.owner() >= FIRST_PROXY_OWNER;
     }
 
-    /** Takes the next step for a lock whose queue, use or tokens have changed. */
+    /** Serves the lock's first waiter if possible, by a hand-off or by requesting the lock from the cluster. Called whenever the queue, the lock's current user or its supply of tokens changes. */
     void advance(LockName name) {
         Queue queue = queues.get(name);
         AcquireCall head = queue == null ? null : queue.head();
@@ -157,7 +157,8 @@ final class LocalQueues {
     }
 
     private void handOff(Queue queue, AcquireCall head, CachedLock lock) {
-        // Set first, so that only the loop begins a use, and each release is reported to the loop.
+        // Set first, so that from here on no other thread can take the lock from the cache, and
+        // each release is reported to the loop.
         lock.setAwaited(true);
         if (lock.use() != null) {
             markLockHeld(queue);
@@ -172,7 +173,7 @@ final class LocalQueues {
         if (hold != null) {
             deliver(queue, hold);
         } else if (!session.isAttached()) {
-            // The requested tokens cannot arrive.
+            // The fencing tokens have run out, and no more can arrive without a connection.
             cache.evict(lock.granted().number());
         }
     }
@@ -190,7 +191,7 @@ final class LocalQueues {
 
     private void sendProxy(Queue queue, AcquireCall head) {
         AcquireCall proxy =
-                head.proxy(nextProxyOwner++, CallPromise.withCallback(() -> proxySettled(queue)));
+                head.proxy(nextProxyOwner++, CallPromise.withCallback(() -> onProxySettled(queue)));
         queue.proxy = proxy;
         session.acquire(proxy);
     }
@@ -211,7 +212,8 @@ final class LocalQueues {
         }
     }
 
-    private void proxySettled(Queue queue) {
+    /** Passes the proxy's hold to the first waiter. If there is no hold, each waiter asks the cluster itself. */
+    private void onProxySettled(Queue queue) {
         Optional<Hold> hold = queue.proxy == null ? Optional.empty() : resultOf(queue.proxy);
         queue.proxy = null;
         if (hold.isPresent()) {
@@ -240,7 +242,7 @@ final class LocalQueues {
     }
 
     /** Returns the callers that wait. */
-    List<AcquireCall> waiting() {
+    List<AcquireCall> waitingCalls() {
         List<AcquireCall> waiters = new ArrayList<>();
         queues.values().forEach(queue -> waiters.addAll(queue.calls));
         return waiters;
@@ -251,7 +253,7 @@ final class LocalQueues {
      * waiting.
      */
     List<AcquireCall> end() {
-        List<AcquireCall> waiters = waiting();
+        List<AcquireCall> waiters = waitingCalls();
         List.copyOf(queues.keySet()).forEach(this::remove);
         return waiters;
     }

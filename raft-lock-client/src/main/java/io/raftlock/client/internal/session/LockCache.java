@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * A session's cached locks. Owned by the loop; any thread may call {@link #take}.
  *
- * <p>Every operation other than reuse first evicts the lock. Eviction releases an idle lock, and
+ * <p>The cluster sees a cached lock as one hold, while each local acquire begins a new <i>use</i> of it. Any operation other than beginning or ending a use first evicts the lock. Eviction releases an idle lock, and
  * otherwise turns the current use into an ordinary hold of the session.
  */
 public final class LockCache implements CachedLock.Owner {
@@ -38,10 +38,10 @@ public final class LockCache implements CachedLock.Owner {
     private final LocalQueues queues;
     private final Map<LockName, CachedLock> byName = new ConcurrentHashMap<>();
 
-    /** Keyed by acquire number, oldest grant first. */
+    /** Keyed by the acquire's request number, oldest grant first. */
     private final Map<Long, CachedLock> byNumber = new LinkedHashMap<>();
 
-    /** Calls that wait for the next tokens of their locks. */
+    /** Calls that are waiting because their cached lock has run out of fencing tokens. */
     private final Set<AcquireCall> tokenWaiters = new LinkedHashSet<>();
 
     LockCache(Loop loop, ClientSession session, SessionHolds holds, RequestSender sender) {
@@ -60,9 +60,9 @@ public final class LockCache implements CachedLock.Owner {
         return byName.get(name);
     }
 
-    /** Queues the call for a local hand-off. Returns false if it is not eligible. */
+    /** Queues the call in {@link LocalQueues}. Returns false if the call is not eligible. */
     public boolean queueLocally(AcquireCall call) {
-        return queues.join(call);
+        return queues.tryEnqueue(call);
     }
 
     /** Adds a lock that the cluster has granted, and returns the hold for the call. */
@@ -100,7 +100,7 @@ public final class LockCache implements CachedLock.Owner {
     }
 
     /**
-     * Settles the call from the cache, or lets it wait for tokens. Returns false if it must be sent
+     * Completes the call from the cache, or lets it wait for more fencing tokens. Returns false if it must be sent
      * to the cluster.
      */
     public boolean serve(AcquireCall call) {
@@ -111,8 +111,8 @@ public final class LockCache implements CachedLock.Owner {
         if (lock != null && call.spec().isCacheable() && serve(call, lock)) {
             return true;
         }
-        // Owners of this client queue in the cluster too, which keeps the order and finds
-        // deadlocks.
+        // The call must queue in the cluster even if the holder is in this client, so that the
+        // cluster can keep waiters in order and detect deadlocks.
         call.lock().names().forEach(this::evict);
         return false;
     }
@@ -159,7 +159,7 @@ public final class LockCache implements CachedLock.Owner {
      */
     @Nullable Hold recall(long number, long sinceNanos) {
         CachedLock lock = byNumber.get(number);
-        if (lock == null || !queues.isAwaited(lock.granted())) {
+        if (lock == null || !queues.hasWaitersFor(lock.granted())) {
             return holds.evictAndGet(number);
         }
         lock.recall(sinceNanos);
@@ -242,7 +242,7 @@ public final class LockCache implements CachedLock.Owner {
         return byNumber.values().stream().map(CachedLock::use).filter(Objects::nonNull).toList();
     }
 
-    List<AcquireCall> waiting() {
+    List<AcquireCall> waitingCalls() {
         return List.copyOf(tokenWaiters);
     }
 

@@ -69,13 +69,14 @@ final class LongWaits {
         private final SessionId session;
 
         private final CallPromise<Optional<LockDetails>> details =
-                CallPromise.withCallback(() -> runLogged(this::onDetails));
+                CallPromise.withCallback(() -> runAndLogFailure(this::onDetails));
         private final CallPromise<Optional<LockInfo>> holder =
-                CallPromise.withCallback(() -> runLogged(this::onHolder));
+                CallPromise.withCallback(() -> runAndLogFailure(this::onHolder));
 
-        /**
-         * @param localCallsAhead how many calls of this client wait for the lock and came earlier
-         */
+        /** Creates the pending warning for a call.
+ *
+ * @param localCallsAhead how many calls of this client wait for the lock and came earlier
+          */
         LongWait(AcquireCall call, long localCallsAhead, SessionId session) {
             this.call = call;
             this.localCallsAhead = localCallsAhead;
@@ -86,7 +87,7 @@ final class LongWaits {
             describeCalls.start(DescribeCalls.details(call.name(), details));
         }
 
-        private void runLogged(Runnable step) {
+        private void runAndLogFailure(Runnable step) {
             try {
                 step.run();
             } catch (RuntimeException failure) {

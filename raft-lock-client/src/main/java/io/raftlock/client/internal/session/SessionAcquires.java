@@ -34,7 +34,7 @@ final class SessionAcquires {
      */
     private static final int MAX_RESUBMISSIONS = 10;
 
-    /** The refusals that an acquire can get by overtaking a release. */
+    /** The refusals that an acquire can get if the cluster applies it before an earlier release. */
     private static final Set<ErrorCode> OVERTAKING_REFUSALS =
             EnumSet.of(
                     ErrorCode.NOT_AVAILABLE,
@@ -52,7 +52,7 @@ final class SessionAcquires {
     private final AcquireQueue queue = new AcquireQueue();
     private final Upgrades upgrades = new Upgrades();
 
-    /** Acquires without a number, which wait for a pause to end or for earlier releases. */
+    /** Unsent acquires that are waiting for a retry delay to pass or for earlier releases to finish. */
     private final Set<AcquireCall> delayedCalls = new LinkedHashSet<>();
 
     SessionAcquires(
@@ -72,41 +72,42 @@ final class SessionAcquires {
 
     void submit(AcquireCall call) {
         call.join(session);
-        upgrades.submitted(call);
+        upgrades.trackIfUpgrade(call);
         if (failIfReadHoldEnded(call)) {
             return;
         }
-        for (Hold lapsedHold : holds.lapsed().blocking(call)) {
-            // The last user of a cached lock may be another owner, which is given time to stop.
+        for (Hold lapsedHold : holds.lapsedHolds().conflictingWith(call)) {
+            // A cached lock is not released yet: its last user may be another owner, which needs
+            // time to stop.
             if (lapsedHold.cached() == null) {
                 release(lapsedHold);
             }
         }
-        sendBehindReleases(call);
+        pipelineWithReleases(call);
     }
 
     /**
-     * Sends the acquire right behind any async releases, so that they can share a log entry. If a
-     * release has to be resent, the acquire overtakes it, so overtaking must be harmless.
+     * Sends the acquire right behind any async releases, so that they can share a log entry. If a release has to be resent, the cluster applies the acquire first. Where that order would do harm, the acquire is delayed, or is first sent without queueing.
      */
-    private void sendBehindReleases(AcquireCall call) {
+    private void pipelineWithReleases(AcquireCall call) {
         boolean releasesAnotherLock = false;
-        for (Hold releasedHold : asyncReleases.of(call.owner())) {
+        for (Hold releasedHold : asyncReleases.holdsBeingReleasedBy(call.owner())) {
             if (!call.overlaps(releasedHold.owner(), releasedHold.names())) {
                 releasesAnotherLock = true;
             } else if (!releasedHold.mode().equals(call.lock().mode())) {
-                // As an upgrade or a downgrade, the acquire would bypass the queue.
-                sendAfterReleases(call);
+                // If applied first, the acquire would count as an upgrade or a downgrade, and
+                // bypass the queue.
+                deferUntilReleasesFinish(call);
                 return;
             }
         }
         // An owner that waits while it seems to hold a lock can look like part of a deadlock, which
         // the cluster may resolve by refusing another client.
-        call.follow(asyncReleases.latest(), releasesAnotherLock && !call.isTry());
+        boolean triesWithoutQueueing = releasesAnotherLock && !call.isTry(); call.follow(asyncReleases.latestSequence(), triesWithoutQueueing);
         sender.submit(call);
     }
 
-    private void sendAfterReleases(AcquireCall call) {
+    private void deferUntilReleasesFinish(AcquireCall call) {
         call.follow(0, false);
         delayedCalls.add(call);
         asyncReleases.afterOutstanding(call, () -> sendDelayed(call));
@@ -129,10 +130,10 @@ final class SessionAcquires {
 
     /** Fails any pending upgrade of a hold that was lost or released. */
     void holdEnded(Hold hold) {
-        AcquireCall upgrade = upgrades.ended(hold);
+        AcquireCall upgrade = upgrades.onHoldEnded(hold);
         if (upgrade != null
                 && !upgrade.promise().isSettled()
-                && session.ended() != LossReason.CLIENT_CLOSED
+                && session.endReason() != LossReason.CLIENT_CLOSED
                 && failIfReadHoldEnded(upgrade)) {
             session.giveUp(upgrade);
         }
@@ -169,34 +170,34 @@ final class SessionAcquires {
         }
     }
 
-    /** Whether a call waits for a lock. */
-    boolean isInQueue() {
+    /** Whether any acquire is queued in the cluster. */
+    boolean hasQueuedAcquires() {
         return !queue.isEmpty();
     }
 
-    /** Returns the acquires that the next keep-alive asks about. */
-    List<Long> nextPending() {
+    /** Returns the request numbers whose status the next keep-alive polls. */
+    List<Long> nextNumbersToPoll() {
         int limit = session.limits().waitsPerKeepAlive();
-        List<Long> numbers = new ArrayList<>(queue.nextPending(limit));
-        numbers.addAll(holds.lapsed().numbers(limit - numbers.size()));
+        List<Long> numbers = new ArrayList<>(queue.nextNumbersToPoll(limit));
+        numbers.addAll(holds.lapsedHolds().numbers(limit - numbers.size()));
         return numbers;
     }
 
-    /** Returns all the numbers that {@link #nextPending} cycles through. */
-    List<Long> allPending() {
+    /** Returns all the numbers that {@link #nextNumbersToPoll} cycles through. */
+    List<Long> allNumbersToPoll() {
         List<Long> numbers = new ArrayList<>(queue.numbers());
-        numbers.addAll(holds.lapsed().numbers(Integer.MAX_VALUE));
+        numbers.addAll(holds.lapsedHolds().numbers(Integer.MAX_VALUE));
         return numbers;
     }
 
     /** Returns the acquires that are waiting for a lock or for the cluster. */
-    List<AcquireCall> waiting() {
+    List<AcquireCall> waitingCalls() {
         // Locally queued calls come before their proxies, which end when the last call gives up.
-        List<AcquireCall> calls = holds.cache().queues().waiting();
+        List<AcquireCall> calls = holds.cache().queues().waitingCalls();
         calls.addAll(sender.acquires());
         calls.addAll(queue.calls());
         calls.addAll(delayedCalls);
-        calls.addAll(holds.cache().waiting());
+        calls.addAll(holds.cache().waitingCalls());
         return calls;
     }
 
@@ -214,12 +215,11 @@ final class SessionAcquires {
     }
 
     /**
-     * Handles a grant. It may arrive as an answer, as a push and with a keep-alive, each more than
-     * once.
+     * Handles a grant. The same grant may arrive repeatedly: in the acquire's response, in a message pushed by the leader, or in a keep-alive response.
      */
     void granted(AcquireCall call, Response.Grant grant) {
         call.stage(AcquireCall.Stage.HELD);
-        forget(call);
+        stopTracking(call);
         if (failIfReadHoldEnded(call)) {
             giveUp(call);
             return;
@@ -237,7 +237,7 @@ final class SessionAcquires {
             holds.recalled(earlyRecall.recall(), earlyRecall.sinceNanos());
         }
         if (call.complete(Optional.of(hold))) {
-            upgrades.granted(call, hold);
+            upgrades.trackReadHold(call, hold);
             // A use of a cached lock has no time limit, and may already have ended while the lock
             // stays cached.
             if (hold.cached() == null) {
@@ -255,18 +255,18 @@ final class SessionAcquires {
         if (call.triesFirst()
                 || (OVERTAKING_REFUSALS.contains(code) && mayHaveOvertakenRelease(call))) {
             if (prepareResubmission(call)) {
-                sendAfterReleases(call);
+                deferUntilReleasesFinish(call);
             }
             return;
         }
         if (code == ErrorCode.ALREADY_HELD) {
-            holds.lapsed().blocking(call).forEach(this::release);
+            holds.lapsedHolds().conflictingWith(call).forEach(this::release);
         }
         if (isCausedByLeftover(call, code)) {
             resubmit(call);
             return;
         }
-        ended(call);
+        markEnded(call);
         Hold read = call.readHold();
         if (code == ErrorCode.NOT_HOLDER && read != null) {
             session.holdEnded(read.number(), lossReasonOf(read));
@@ -337,7 +337,7 @@ final class SessionAcquires {
      * the call is already settled.
      */
     private boolean prepareResubmission(AcquireCall call) {
-        ended(call);
+        markEnded(call);
         if (call.promise().isSettled()) {
             return false;
         }
@@ -356,12 +356,12 @@ final class SessionAcquires {
     }
 
     /** Marks the acquire as ended: it is neither queued nor granted, and never will be. */
-    void ended(AcquireCall call) {
+    void markEnded(AcquireCall call) {
         call.stage(AcquireCall.Stage.ENDED);
-        forget(call);
+        stopTracking(call);
     }
 
-    private void forget(AcquireCall call) {
+    private void stopTracking(AcquireCall call) {
         queue.remove(call);
         sender.settle(call);
     }
@@ -375,34 +375,32 @@ final class SessionAcquires {
     }
 
     /** Ends a queued acquire that the cluster no longer has as a waiter or a holder. */
-    void gone(long number, LossReason reason) {
+    void endQueued(long number, LossReason reason) {
         AcquireCall call = queue.find(number);
         if (call != null) {
-            ended(call);
+            markEnded(call);
             settleAsLost(call, reason);
         }
     }
 
-    /**
-     * Handles a wait that a keep-alive reports as ended, after the push with the reason was lost.
-     */
-    void vanished(long number) {
+    /** Handles a queued acquire that a keep-alive response reports as gone. The leader's message with the reason was lost, so the reason has to be inferred. */
+    void onReportedGone(long number) {
         AcquireCall call = queue.find(number);
         if (call == null) {
             return;
         }
-        // A hold with a time limit may have been granted and have expired, and one call must not be
-        // granted twice.
+        // An acquire without a time limit is assumed to have been refused. One with a limit may
+        // have been granted and then expired, so resubmitting it could grant one call twice.
         boolean wasRefused = call.lock().maxHoldMillis() == 0;
         if (call.lock().mode().kind() == LockMode.Kind.LATCH) {
             // Asking again would wait for a new latch of the same name.
-            ended(call);
+            markEnded(call);
             call.fail(() -> Errors.latchEnded(call.name()));
         } else if (wasRefused && mayResubmit(call)) {
             // The cluster repeats its refusal, if that still applies.
             resubmit(call);
         } else {
-            gone(number, LossReason.NO_LONGER_HELD);
+            endQueued(number, LossReason.NO_LONGER_HELD);
         }
     }
 

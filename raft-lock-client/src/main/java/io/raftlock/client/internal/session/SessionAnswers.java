@@ -36,7 +36,7 @@ final class SessionAnswers {
     }
 
     void answered(NumberedRequest request, Response response, long sentNanos) {
-        if (session.ended() != null || !request.wasSentBy(sentNanos)) {
+        if (session.endReason() != null || !request.wasSentBy(sentNanos)) {
             return;
         }
         if (response instanceof Response.Refused refused) {
@@ -49,6 +49,7 @@ final class SessionAnswers {
         }
     }
 
+    /** Whether the response proves that the session was alive, and so renews the lease. */
     private static boolean confirmsSession(Response response) {
         return response instanceof Response.Granted
                 || response instanceof Response.Queued
@@ -59,13 +60,13 @@ final class SessionAnswers {
     }
 
     private void onSuccess(NumberedRequest request, Response response, long sentNanos) {
-        if (session.ended() != null || request.isAnswered()) {
+        if (session.endReason() != null || request.isAnswered()) {
             return;
         }
         if (request instanceof AcquireCall call) {
-            acquireAnswered(call, response, sentNanos);
+            onAcquireResponse(call, response, sentNanos);
         } else if (request instanceof CancelCall cancel) {
-            acquires.ended(cancel.acquire());
+            acquires.markEnded(cancel.acquire());
             sender.settle(cancel);
         } else if (request instanceof ReleaseCall release) {
             sender.settle(release);
@@ -94,7 +95,7 @@ final class SessionAnswers {
 
     /**
      * Fails an extension whose hold ended before the response arrived. A lost hold is also
-     * released, since the cluster may have the later of the two deadlines.
+     * released, since the cluster may keep it until the later of the old and new deadlines.
      */
     private void failExtension(ExtendCall extend) {
         LossReason lossReason = extend.hold().lossReason();
@@ -104,7 +105,7 @@ final class SessionAnswers {
         }
     }
 
-    private void acquireAnswered(AcquireCall call, Response response, long sentNanos) {
+    private void onAcquireResponse(AcquireCall call, Response response, long sentNanos) {
         if (response instanceof Response.Granted granted) {
             holds.sampleClock(call, granted, sentNanos);
             acquires.granted(call, granted.grant());
@@ -126,14 +127,14 @@ final class SessionAnswers {
         } else if (request instanceof AcquireCall call) {
             acquires.refused(call, refused);
         } else if (request instanceof CancelCall cancel) {
-            acquires.ended(cancel.acquire());
+            acquires.markEnded(cancel.acquire());
             sender.settle(cancel);
         } else if (request instanceof ReleaseCall release) {
             sender.settle(release);
-            releaseRefused(release, refused);
+            onReleaseRefused(release, refused);
         } else if (request instanceof ExtendCall extend) {
             sender.settle(extend);
-            extendRefused(extend, refused);
+            onExtendRefused(extend, refused);
         } else if (request instanceof CommandCall command) {
             sender.settle(command);
             command.promise().complete(refused);
@@ -143,7 +144,7 @@ final class SessionAnswers {
         }
     }
 
-    private void releaseRefused(ReleaseCall release, Response.Refused refused) {
+    private void onReleaseRefused(ReleaseCall release, Response.Refused refused) {
         if (refused.code() == ErrorCode.NOT_HOLDER) {
             release.lost(LossReason.NO_LONGER_HELD);
         } else {
@@ -155,7 +156,7 @@ final class SessionAnswers {
         }
     }
 
-    private void extendRefused(ExtendCall extend, Response.Refused refused) {
+    private void onExtendRefused(ExtendCall extend, Response.Refused refused) {
         if (refused.code() == ErrorCode.NOT_HOLDER) {
             session.holdEnded(extend.hold().number(), LossReason.NO_LONGER_HELD);
             extend.lost(LossReason.NO_LONGER_HELD);

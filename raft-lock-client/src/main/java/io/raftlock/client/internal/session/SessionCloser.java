@@ -20,8 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Closes sessions that this client has given up: retries until the cluster acknowledges, so that
- * nobody has to wait for them to expire. Owned by the loop.
+ * Closes sessions that this client no longer uses, so that other clients need not wait for those sessions to expire. Retries until the cluster acknowledges. Owned by the loop.
  */
 final class SessionCloser {
     /** The maximum number of sessions waiting to be closed. Any more are left to expire. */
@@ -43,7 +42,7 @@ final class SessionCloser {
      */
     private final List<ReleaseCall> releases = new ArrayList<>();
 
-    private @Nullable Runnable whenDone;
+    private @Nullable Runnable onAllClosed;
 
     SessionCloser(Loop loop, LeaderLink link, RandomGenerator random) {
         this.loop = loop;
@@ -69,7 +68,7 @@ final class SessionCloser {
      * Completes the releases and runs the task once all sessions are closed. Called when the client
      * is closed.
      */
-    void finish(List<ReleaseCall> unansweredReleases, Runnable afterwards) {
+    void finish(List<ReleaseCall> unansweredReleases, Runnable task) {
         for (ReleaseCall release : unansweredReleases) {
             if (release.isDetach()) {
                 // The end of the session frees the lock, unless the detach has arrived first.
@@ -78,8 +77,8 @@ final class SessionCloser {
                 releases.add(release);
             }
         }
-        whenDone = afterwards;
-        checkDone();
+        onAllClosed = task;
+        finishIfAllClosed();
     }
 
     /** Fails the unacknowledged releases with an unknown outcome. */
@@ -89,11 +88,11 @@ final class SessionCloser {
         }
     }
 
-    private void checkDone() {
-        if (whenDone != null && sessionsToClose.isEmpty()) {
+    private void finishIfAllClosed() {
+        if (onAllClosed != null && sessionsToClose.isEmpty()) {
             releases.forEach(release -> release.promise().complete(release.hold()));
             releases.clear();
-            whenDone.run();
+            onAllClosed.run();
         }
     }
 
@@ -104,6 +103,7 @@ final class SessionCloser {
     private void send(ClientSession session) {
         Request.CloseSession close =
                 new Request.CloseSession(session.id().orElseThrow(), session.secret());
+        // GiveUpSession also closes the session, but records its holds as lost in the history.
         link.send(
                 sessionsToClose.getOrDefault(session, false)
                         ? new Request.GiveUpSession(close)
@@ -117,7 +117,7 @@ final class SessionCloser {
                         && refused.code() != ErrorCode.BUSY)) {
             backoff.reset();
             sessionsToClose.remove(session);
-            checkDone();
+            finishIfAllClosed();
             return;
         }
         Loop.Timer unused =

@@ -46,9 +46,10 @@ public final class SessionEvents {
         subscriptions.removeIf(subscription -> subscription.listener == listener);
     }
 
-    /**
-     * @param reason describes the nodes and the last failure of each
-     */
+    /** Tells the listeners that no leader serves the client.
+ *
+ * @param reason describes the nodes and the last failure of each
+      */
     void disconnected(String reason) {
         isDisconnected = true;
         subscriptions.forEach(

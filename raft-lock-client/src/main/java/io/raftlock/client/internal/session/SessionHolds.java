@@ -37,7 +37,7 @@ final class SessionHolds {
     private final LocalDeadlines deadlines = new LocalDeadlines();
     private final LapsedHolds lapsedHolds = new LapsedHolds();
 
-    /** The holds that are not cached, keyed by acquire number. */
+    /** The holds that are not cached, keyed by the acquire's request number. */
     private final Map<Long, Hold> holds = new HashMap<>();
 
     SessionHolds(Loop loop, Callbacks callbacks, ClientSession session, RequestSender sender) {
@@ -69,8 +69,7 @@ final class SessionHolds {
     }
 
     /**
-     * Checks a reported cluster time for a clock jump. The time may be of any age, as in a pushed
-     * message.
+     * Checks a reported cluster time for a clock jump. Unlike a sample, the reported time may be arbitrarily old, as in a message pushed by the leader.
      */
     void checkClock(long clockMillis) {
         deadlines.reached(clockMillis, loop.nanoTime());
@@ -95,12 +94,7 @@ final class SessionHolds {
     }
 
     /** Registers a grant, and returns the hold for the caller. */
-    Hold add(AcquireCall call, Hold granted, Response.Grant grant) {
-        if (call.spec().cacheNanos() > 0) {
-            return cache.add(call, granted, grant);
-        }
-        add(granted);
-        return granted;
+    Hold add(AcquireCall call, Hold clusterHold, Response.Grant grant) { if (call.spec().cacheNanos() > 0) { return cache.add(call, clusterHold, grant); } add(clusterHold); return clusterHold;
     }
 
     void add(Hold hold) {
@@ -124,7 +118,7 @@ final class SessionHolds {
         }
     }
 
-    LapsedHolds lapsed() {
+    LapsedHolds lapsedHolds() {
         return lapsedHolds;
     }
 
@@ -136,7 +130,7 @@ final class SessionHolds {
     }
 
     /**
-     * Evicts the acquire's lock from the cache, and returns its hold, or null if no owner has one.
+     * Returns the hold with the given request number, first evicting its lock from the cache. Returns null if no owner holds the lock.
      */
     @Nullable Hold evictAndGet(long number) {
         cache.evict(number);
@@ -171,7 +165,7 @@ final class SessionHolds {
      * Schedules the release of a cached lock after its revocation grace period. The cluster ends
      * other force-released holds by itself, but waits for the client if the lock is cached.
      */
-    void graceEnded(Hold hold) {
+    void onRevocationGraceEnded(Hold hold) {
         CachedLock cached = hold.cached();
         if (cached != null) {
             Loop.Timer unused =
@@ -181,8 +175,8 @@ final class SessionHolds {
         }
     }
 
-    /** Ends a hold that the cluster no longer has. Unless it had expired, it was force-released. */
-    void gone(long number) {
+    /** Ends a hold that the cluster reports as gone. If the hold had not expired, the cause must be a forced release. */
+    void onReportedGone(long number) {
         Hold hold = remove(number);
         if (hold != null) {
             lose(hold, Objects.requireNonNullElse(hold.lossReason(), LossReason.FORCED));
@@ -203,7 +197,8 @@ final class SessionHolds {
      * ended.
      */
     boolean extend(ExtendCall extend, Response.Granted answer) {
-        // A forced release, whose recall may have been lost, caps the time that was asked for.
+        // The cluster grants less time than requested during a forced release, which this client
+        // may not have heard of.
         long deadlineMillis = answer.grant().deadlineMillis();
         long grantedMillis = Math.min(extend.holdMillis(), deadlineMillis - answer.clockMillis());
         return extend.hold()

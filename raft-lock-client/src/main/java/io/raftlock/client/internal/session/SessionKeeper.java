@@ -53,7 +53,7 @@ public final class SessionKeeper
     private volatile boolean hasLostSession;
 
     /** The highest request number of all earlier sessions. */
-    private long usedNumbers;
+    private long lastUsedNumber;
 
     /**
      * The session that is being ended, kept for {@link #restart} in case an internal failure
@@ -63,7 +63,7 @@ public final class SessionKeeper
 
     /** The router of acquires, which needs to know whether the cluster is available. */
     public interface Owner {
-        /** Called when the client needs a leader and has none. May be called repeatedly. */
+        /** Called when the client is <i>unserved</i>: it needs a leader and has none. May be called repeatedly. */
         void unserved();
 
         /** Called when a leader serves the client, or the client needs none. */
@@ -78,7 +78,7 @@ public final class SessionKeeper
          */
         void resubmit(AcquireCall call);
 
-        /** Whether a session is needed, although no call waits, to notice the end of an outage. */
+        /** Whether to open a session even though no call is waiting, in order to detect the end of an outage. */
         boolean needsSession();
     }
 
@@ -89,7 +89,7 @@ public final class SessionKeeper
     private SessionKeeper(ClientContext context, Owner owner, SessionEvents events) {
         ClientSettings settings = context.settings();
         Platform platform = context.platform();
-        long silenceNanos = silenceNanos(settings.sessionTtl());
+        long silenceTimeoutNanos = silenceTimeoutNanos(settings.sessionTtl());
         Request.Hello hello =
                 new Request.Hello(
                         ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION, settings.login());
@@ -104,7 +104,7 @@ public final class SessionKeeper
                         loop,
                         events,
                         context.metrics(),
-                        silenceNanos,
+                        silenceTimeoutNanos,
                         context.endpoints()::failures);
         link =
                 new LeaderLink(
@@ -112,7 +112,7 @@ public final class SessionKeeper
                         transport,
                         context.endpoints(),
                         platform.random(),
-                        new LeaderLink.Settings(hello, silenceNanos),
+                        new LeaderLink.Settings(hello, silenceTimeoutNanos),
                         this);
         opener = new SessionOpener(context, link, this);
         closer = new SessionCloser(loop, link, platform.random());
@@ -141,7 +141,7 @@ public final class SessionKeeper
         asyncReleases.dropDeferred();
         ClientSession lastSession = endingSession == null ? session : endingSession;
         if (lastSession != null) {
-            usedNumbers = lastSession.abandon();
+            lastUsedNumber = lastSession.abandon();
             if (!closed && lastSession.id().isPresent()) {
                 hasLostSession = true;
                 events.lost(lastSession.leaseEnd());
@@ -152,14 +152,14 @@ public final class SessionKeeper
         transport.reset();
         context.metrics().connected(false);
         SessionKeeper next = new SessionKeeper(context, owner, events);
-        next.usedNumbers = usedNumbers;
+        next.lastUsedNumber = lastUsedNumber;
         next.hasLostSession = hasLostSession;
         next.closed = closed;
         return next;
     }
 
     /** Returns how long a node may be silent before it is considered dead. */
-    private static long silenceNanos(Duration ttl) {
+    private static long silenceTimeoutNanos(Duration ttl) {
         long minNanos = TimeUnit.MILLISECONDS.toNanos(500);
         long maxNanos = TimeUnit.SECONDS.toNanos(2);
         return Math.max(minNanos, Math.min(maxNanos, ttl.toNanos() / 6));
@@ -217,7 +217,7 @@ public final class SessionKeeper
             call.promise().fail(Errors::closed);
         } else {
             if (!link.isUp()) {
-                connectionWatch.interrupted();
+                connectionWatch.serviceInterrupted();
             }
             describeCalls.start(call);
         }
@@ -228,7 +228,7 @@ public final class SessionKeeper
         describeCalls.giveUp(call);
     }
 
-    /** Returns the session for a new call, which need not be open yet, and starts to connect. */
+    /** Returns the session for a new call, replacing an expired one, and starts to connect. The session may not be open yet. */
     public ClientSession liveSession() {
         ClientSession current = session;
         if (current != null && current.id().isPresent() && !current.isLeaseLive(loop.nanoTime())) {
@@ -243,10 +243,10 @@ public final class SessionKeeper
     private ClientSession newSession() {
 
         ClientSession newSession =
-                new ClientSession(context, link, usedNumbers, asyncReleases, this);
+                new ClientSession(context, link, lastUsedNumber, asyncReleases, this);
         session = newSession;
         owner.unserved();
-        connectionWatch.interrupted();
+        connectionWatch.serviceInterrupted();
         if (link.isUp()) {
             opener.start(newSession);
         }
@@ -268,7 +268,7 @@ public final class SessionKeeper
 
     @Override
     public void linkDown() {
-        connectionWatch.interrupted();
+        connectionWatch.serviceInterrupted();
         ClientSession current = session;
         if (current != null) {
             current.detached();
@@ -277,8 +277,9 @@ public final class SessionKeeper
     }
 
     /**
-     * Fails all calls that are waiting for their first response. An open session is kept: if the
-     * client's user was removed, the session has ended anyway, and if the node merely has outdated
+     * Handles rejected credentials by failing all queries, and all calls that are waiting for a session to open.
+ *
+ * <p>An open session is kept. If the client's user was removed, the session has ended anyway. If the node merely has outdated
      * state, another node will confirm the session.
      */
     @Override
@@ -305,18 +306,18 @@ public final class SessionKeeper
             return;
         }
         link.confirmLeader();
-        connectionWatch.served();
+        connectionWatch.serviceRestored();
         current.attached();
         keepAlives.catchUp(current);
     }
 
-    /** Fails all waiting calls. */
+    /** Fails all waiting calls, because the cluster has refused to open the session. */
     @Override
     public void refused(ClientSession current, Response.Refused refused) {
         LOG.debug("the cluster refused to open a session: {}", FailureText.of(refused));
         session = null;
         owner.served();
-        connectionWatch.served();
+        connectionWatch.serviceRestored();
         current.end(LossReason.SESSION_EXPIRED, "", () -> Errors.sessionRefused(refused))
                 .unsent()
                 .forEach(call -> call.fail(() -> Errors.sessionRefused(refused)));
@@ -325,7 +326,7 @@ public final class SessionKeeper
     @Override
     public void expired(ClientSession current, Response.Refused refused) {
         owner.served();
-        connectionWatch.served();
+        connectionWatch.serviceRestored();
         lost(current, LossReason.SESSION_EXPIRED, refused.message());
     }
 
@@ -336,7 +337,7 @@ public final class SessionKeeper
 
     @Override
     public void queued(ClientSession current) {
-        keepAlives.queued(current);
+        keepAlives.onAcquireQueued(current);
     }
 
     @Override
@@ -360,7 +361,7 @@ public final class SessionKeeper
         stopTimers();
         ClientSession.Leftovers leftovers =
                 current.end(reason, explanation, () -> Errors.sessionExpired(reason, explanation));
-        usedNumbers = leftovers.lastNumber();
+        lastUsedNumber = leftovers.lastNumber();
         leftovers.releases().forEach(release -> release.lost(reason));
         events.lost(reason);
         endingSession = null;

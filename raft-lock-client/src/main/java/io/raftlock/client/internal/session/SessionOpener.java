@@ -27,7 +27,7 @@ final class SessionOpener {
     private final long ttlMillis;
     private final ClientMetadata metadata;
     private final Owner owner;
-    private final Backoff retryPauses;
+    private final Backoff backoff;
 
     /** Receives the outcome of opening or attaching. */
     interface Owner {
@@ -53,7 +53,7 @@ final class SessionOpener {
                 new ClientMetadata(
                         context.settings().clientName(), platform.host(), platform.pid());
         this.owner = owner;
-        retryPauses = new Backoff(FIRST_RETRY_NANOS, LONGEST_RETRY_NANOS, 2, platform.random());
+        backoff = new Backoff(FIRST_RETRY_NANOS, LONGEST_RETRY_NANOS, 2, platform.random());
     }
 
     /** Opens the session or attaches to it. Requires a connected node. */
@@ -64,16 +64,16 @@ final class SessionOpener {
     private void open(ClientSession session) {
         link.send(
                 new Request.OpenSession(session.secret(), ttlMillis, metadata),
-                (response, sentNanos) -> openAnswered(session, response, sentNanos));
+                (response, sentNanos) -> onOpenResponse(session, response, sentNanos));
     }
 
-    private void openAnswered(ClientSession session, Response response, long sentNanos) {
-        if (session.ended() != null) {
+    private void onOpenResponse(ClientSession session, Response response, long sentNanos) {
+        if (session.endReason() != null) {
             return;
         }
         if (response instanceof Response.SessionOpened opened) {
             long ttlNanos = TimeUnit.MILLISECONDS.toNanos(opened.ttlMillis());
-            retryPauses.reset();
+            backoff.reset();
             session.opened(opened.session(), ttlNanos, sentNanos);
             owner.opened(session, ttlNanos);
         } else if (response instanceof Response.Refused refused
@@ -87,15 +87,15 @@ final class SessionOpener {
     private void attach(ClientSession session, SessionId id) {
         link.send(
                 new Request.Attach(id, session.secret()),
-                (response, sentNanos) -> attachAnswered(session, response));
+                (response, sentNanos) -> onAttachResponse(session, response));
     }
 
-    private void attachAnswered(ClientSession session, Response response) {
-        if (session.ended() != null) {
+    private void onAttachResponse(ClientSession session, Response response) {
+        if (session.endReason() != null) {
             return;
         }
         if (response instanceof Response.Attached) {
-            retryPauses.reset();
+            backoff.reset();
             owner.attached(session);
         } else if (response instanceof Response.Refused refused
                 && (refused.code() == ErrorCode.SESSION_EXPIRED
@@ -110,7 +110,8 @@ final class SessionOpener {
         if (response instanceof Response.Refused refused) {
             link.refused(FailureText.of(refused));
         } else {
-            // A leader that has lost its majority and does not know it yet answers like this.
+            // Neither success nor refusal: the node may be a leader that has lost its majority and
+            // does not know it yet.
             link.abandon("could not attach to the session");
         }
         if (!link.isUp()) {
@@ -119,10 +120,10 @@ final class SessionOpener {
         Loop.Timer unused =
                 loop.schedule(
                         () -> {
-                            if (session.ended() == null && link.isUp() && !session.isAttached()) {
+                            if (session.endReason() == null && link.isUp() && !session.isAttached()) {
                                 start(session);
                             }
                         },
-                        retryPauses.nextNanos());
+                        backoff.nextNanos());
     }
 }

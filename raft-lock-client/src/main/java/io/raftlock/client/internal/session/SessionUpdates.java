@@ -7,7 +7,7 @@ import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.protocol.Response;
 
 /**
- * Applies the grants, recalls and losses that the leader pushes to a session, or repeats in
+ * Applies the grants, losses and recalls (requests to give up a hold) that the leader pushes to a session, or repeats in
  * response to a keep-alive. Owned by the loop.
  */
 final class SessionUpdates {
@@ -30,22 +30,23 @@ final class SessionUpdates {
         this.keeper = keeper;
     }
 
-    void keptAlive(Response.KeptAlive response, long sentNanos) {
-        if (session.ended() != null) {
+    void onKeepAliveResponse(Response.KeptAlive response, long sentNanos) {
+        if (session.endReason() != null) {
             return;
         }
         holds.sampleClock(response.clockMillis(), sentNanos);
-        // Before the lease is extended, so that no thread sees these holds with a longer lease.
-        response.gone().forEach(holds::gone);
+        // Losses and recalls are applied first, so that no thread sees the affected holds with a
+        // renewed lease.
+        response.gone().forEach(holds::onReportedGone);
         response.recalled().forEach(recall -> recalled(recall, sentNanos));
         session.confirm(sentNanos);
         for (Response.Grant grant : response.grants()) {
             granted(grant);
         }
-        response.gone().forEach(acquires::vanished);
+        response.gone().forEach(acquires::onReportedGone);
     }
 
-    /** Handles a message that is not a response. */
+    /** Handles a <i>push</i>: a message that the leader sends without being asked. */
     void pushed(Response response) {
         if (response instanceof Response.Granted granted) {
             holds.checkClock(granted.clockMillis());
@@ -53,7 +54,7 @@ final class SessionUpdates {
         } else if (response instanceof Response.Recall recall) {
             recalled(recall, loop.nanoTime());
         } else if (response instanceof Response.WaitRefused refused) {
-            waitRefused(refused);
+            onWaitRefused(refused);
         } else if (response instanceof Response.HoldEnded notice) {
             session.holdEnded(notice.number(), Descriptions.lossReason(notice.reason()));
         } else if (response instanceof Response.SessionEnded notice
@@ -62,10 +63,10 @@ final class SessionUpdates {
         }
     }
 
-    /** Handles a grant that is not a response. Duplicates are ignored. */
+    /** Handles a grant from a push or a keep-alive response. Duplicates are ignored. */
     private void granted(Response.Grant grant) {
         AcquireCall call = acquires.find(grant.number());
-        if (session.ended() != null || call == null) {
+        if (session.endReason() != null || call == null) {
             return;
         }
         if (session.isLeaseLive(loop.nanoTime())) {
@@ -79,7 +80,7 @@ final class SessionUpdates {
      * Handles a wait that the cluster has ended. This push may overtake the {@code Queued}
      * response.
      */
-    private void waitRefused(Response.WaitRefused refused) {
+    private void onWaitRefused(Response.WaitRefused refused) {
         AcquireCall call = acquires.find(refused.number());
         if (call != null) {
             acquires.refused(call, refused.why());

@@ -15,7 +15,7 @@ import java.util.Map;
  * hold ends first. Owned by the loop.
  */
 final class Upgrades {
-    /** The read holds of named owners. A thread tracks its own read holds instead. */
+    /** The read holds that were acquired with an explicit owner name. If the owner is a thread, its upgrade call already refers to the read hold. */
     private final Map<Reader, Hold> namedReaders = new HashMap<>();
 
     /** The latest upgrade of each read hold, until that hold ends. */
@@ -23,14 +23,14 @@ final class Upgrades {
 
     private record Reader(LockName name, long owner) {}
 
-    void granted(AcquireCall call, Hold hold) {
+    void trackReadHold(AcquireCall call, Hold hold) {
         if (hold.mode().equals(LockMode.READ) && call.options().owner != 0) {
             namedReaders.put(new Reader(hold.name(), hold.owner()), hold);
         }
     }
 
-    /** Notes the call if it is an upgrade. */
-    void submitted(AcquireCall call) {
+    /** Links a write acquire to its owner's read hold, if there is one. */
+    void trackIfUpgrade(AcquireCall call) {
         if (!call.lock().mode().equals(LockMode.WRITE)) {
             return;
         }
@@ -49,7 +49,7 @@ final class Upgrades {
     }
 
     /** Forgets a hold that has ended, and returns the call that upgrades it, or null. */
-    @Nullable AcquireCall ended(Hold hold) {
+    @Nullable AcquireCall onHoldEnded(Hold hold) {
         if (!hold.mode().equals(LockMode.READ)) {
             return null;
         }

@@ -42,7 +42,7 @@ class EndpointsTest {
     @Test
     void theAlternativesToAnAliasAreTheMembers() {
         Endpoints aliased = new Endpoints(List.of(E), new Random(1));
-        aliased.identified(E, "n1");
+        aliased.recordNodeId(E, "n1");
         aliased.learnMembers(List.of(A, B, C), E);
 
         assertThat(Stream.generate(() -> aliased.alternativeTo(E)).limit(3))
@@ -52,8 +52,8 @@ class EndpointsTest {
     @Test
     void aLoadBalancerIsItsOwnAlternative() {
         Endpoints balanced = new Endpoints(List.of(E), new Random(1));
-        balanced.identified(E, "n1");
-        balanced.identified(E, "n2");
+        balanced.recordNodeId(E, "n1");
+        balanced.recordNodeId(E, "n2");
         balanced.learnMembers(List.of(A, B, C), E);
 
         assertThat(balanced.alternativeTo(E)).isEqualTo(E);
@@ -132,7 +132,7 @@ class EndpointsTest {
     void whatANodeNamesMayBeAnything() {
         List<String> bad = new ArrayList<>(List.of("", ":", "a", "a:0", "a:70000", "a b:1"));
         bad.addAll(List.of("a\n:1", "\u0000:1", "a:1\n", "\u0085x:1", "::1:1", "[]:1"));
-        assertThat(bad).allSatisfy(text -> assertThat(Address.parseNamed(text)).isEmpty());
-        assertThat(Address.parseNamed("[::1]:7401")).contains(new Address("::1", 7401));
+        assertThat(bad).allSatisfy(text -> assertThat(Address.parseReported(text)).isEmpty());
+        assertThat(Address.parseReported("[::1]:7401")).contains(new Address("::1", 7401));
     }
 }

@@ -25,12 +25,12 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * Submits acquires from the callers' threads to the loop, and cancels them. For use by any thread.
  *
- * <p>Callers could save a wake-up by updating the client's state themselves, but a stack overflow
+ * <p>Callers could avoid waking the loop by updating the client's state themselves, but a stack overflow
  * halfway through would leave it inconsistent. The loop also wakes each blocked caller directly: if
  * callers woke each other, one that is starved of CPU time would delay the rest. Only a {@link
  * CachedLock} is acquired and released on the callers' threads.
  */
-final class AcquireHandover {
+final class AcquireSubmitter {
     private final ClientContext context;
     private final SupervisedLoop loop;
     private final AcquireRouter router;
@@ -38,7 +38,7 @@ final class AcquireHandover {
     private final OpenCalls openCalls;
     private final Nesting nesting = new Nesting();
 
-    AcquireHandover(ClientContext context, AcquireRouter router) {
+    AcquireSubmitter(ClientContext context, AcquireRouter router) {
         this.context = context;
         this.router = router;
         loop = context.loop();
@@ -46,9 +46,10 @@ final class AcquireHandover {
         openCalls = new OpenCalls(loop, context.metrics());
     }
 
-    /**
-     * @param timeout the timeout for the loop to enforce, or null if the caller enforces it
-     */
+    /** Creates a call without submitting it.
+ *
+ * @param timeout the timeout for the loop to enforce, or null if the caller enforces it
+      */
     AcquireCall newCall(
             AcquireSpec spec,
             AcquireCall.WaitMode waitMode,
@@ -74,7 +75,7 @@ final class AcquireHandover {
     }
 
     void submit(AcquireCall call) {
-        nesting.begin(call);
+        nesting.setEnclosingHold(call);
         if (!openCalls.add(call)) {
             call.fail(() -> Errors.tooManyCalls(OpenCalls.MAX));
             return;
@@ -88,17 +89,17 @@ final class AcquireHandover {
             call.begin(loop, call.promise(), () -> router.acquire(call));
         } catch (RejectedExecutionException closed) {
             call.fail(Errors::closed);
-        } catch (Error noThread) {
+        } catch (Error threadStartFailure) {
             // The loop may have queued the task, and run it once it gets a thread.
             call.giveUp(ClientMetrics.Outcome.FAILED);
-            throw noThread;
+            throw threadStartFailure;
         }
     }
 
     /**
-     * Gives up the call unless it is settled, and releases anything that it acquired.
+     * Stops waiting for the call unless it already has a result, and releases anything that it acquired.
      *
-     * @return whether it was given up
+     * @return false if the call already had a result
      */
     boolean giveUp(AcquireCall call, ClientMetrics.Outcome outcome) {
         boolean wasGivenUp = call.giveUp(outcome);
@@ -118,14 +119,13 @@ final class AcquireHandover {
     }
 
     /**
-     * Returns the granted hold, or empty if there is none or its time limit passed before this
-     * thread ran.
+     * Returns the granted hold, or empty if there is none or its time limit has passed. A hold can end between the grant and the moment when the caller's thread receives it.
      *
-     * @throws SessionExpiredException if the session was lost before this thread ran
-     * @throws IllegalStateException if the client was closed before this thread ran
-     * @throws LockLostException if an operator force-released the lock before this thread ran
+     * @throws SessionExpiredException if the session was lost in the meantime
+     * @throws IllegalStateException if the client was closed in the meantime
+     * @throws LockLostException if an operator force-released the lock in the meantime
      */
-    static Optional<Hold> stillHeld(CallPromise<Optional<Hold>> promise) {
+    static Optional<Hold> liveHoldOf(CallPromise<Optional<Hold>> promise) {
         Optional<Hold> hold = promise.get();
         LossReason lossReason = hold.map(Hold::lossReason).orElse(null);
         if (hold.isEmpty() || lossReason == null) {
@@ -144,7 +144,7 @@ final class AcquireHandover {
     }
 
     /** Returns the exception for a hold whose time limit passed before its caller received it. */
-    static LockLostException endedEarly(LockName name) {
+    static LockLostException expiredBeforeDelivery(LockName name) {
         return Errors.lockLost(name.value(), LossReason.MAX_HOLD_REACHED);
     }
 }
