@@ -80,8 +80,7 @@ public final class AcquireOptions {
     }
 
     /**
-     * Returns options with which {@link RaftLockClient#takeUp} discards the {@link #minHold} of the
-     * detached hold, so that only the minimum hold in these options applies. Other calls ignore
+     * Replaces the {@link #minHold} of a {@link DetachedHold} with the one in these options, if any, when {@link RaftLockClient#takeUp} claims the hold. Other calls ignore
      * this setting.
      */
     public AcquireOptions replacingMinHold() {
@@ -109,9 +108,9 @@ public final class AcquireOptions {
      * @param listener receives the initial position
      */
     public AcquireOptions onProgress(Consumer<? super QueuePosition> listener) {
-        IntConsumer report =
-                listener == null ? null : place -> listener.accept(new QueuePosition(place));
-        return with(copy -> copy.onProgress = report);
+        IntConsumer positionListener =
+                listener == null ? null : position -> listener.accept(new QueuePosition(position));
+        return with(copy -> copy.onProgress = positionListener);
     }
 
     /**
@@ -126,10 +125,7 @@ public final class AcquireOptions {
     }
 
     /**
-     * Makes a timed acquire distinguish a held lock from an outage. The acquire returns without the
-     * lock only if the cluster has reported that the lock is held, and the client is still
-     * connected to a leader when the time is up. Otherwise it fails with {@link
-     * ClusterUnavailableException}, which can also happen if the time is too short to connect.
+     * Makes a timed acquire distinguish a held lock from an outage. When the time is up, the acquire returns false or empty only if the cluster has reported that the lock is held and the client is still connected to a leader. Otherwise the acquire fails with {@link ClusterUnavailableException}, which can also happen if the time is too short to connect.
      */
     public AcquireOptions failIfUnavailable() {
         return with(copy -> copy.failsIfUnavailable = true);
@@ -195,19 +191,16 @@ public final class AcquireOptions {
 
     /**
      * Lets callers in this client queue locally for a {@linkplain #cacheFor cached} lock, and pass
-     * it on without contacting the cluster, each with a greater token. This is for a lock that many
+     * it on without contacting the cluster, with a greater token for each holder. This option is for a lock that many
      * threads in a few processes compete for. It gives up strict first-come-first-served order:
      * once another client is waiting, the lock is passed on at most {@code maxTurns} more times,
-     * and not after {@code maxTime}. Then it goes to the head of the cluster's queue. Default: the
+     * and not after {@code maxTime}. Then the lock goes to the head of the cluster's queue. Default: the
      * limits of the client ({@link RaftLockClient.Builder#localHandOff}).
      *
-     * <p>Requires {@link #cacheFor}. Has no effect on acquires that cannot be cached, with {@link
-     * #onProgress}, or for a thread that holds another lock: such acquires wait in the cluster's
-     * queue.
+     * <p>Requires {@link #cacheFor}. An acquire still waits in the cluster's queue if it cannot be cached, if it uses {@link #onProgress}, or if its thread holds another lock.
      *
      * @param maxTurns zero to disable local hand-off
-     * @param maxTime counted from when this client learns that another client is waiting. It does
-     *     not end the current hold
+     * @param maxTime counted from when this client learns that another client is waiting. Reaching this limit does not end the current hold
      * @throws IllegalArgumentException if a limit is negative, or if {@code maxTime} is zero and
      *     {@code maxTurns} is not
      */

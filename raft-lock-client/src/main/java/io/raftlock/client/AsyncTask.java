@@ -18,26 +18,26 @@ import java.util.function.Function;
 final class AsyncTask<T extends @Nullable Object> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final Function<? super LockGrant, ? extends CompletionStage<T>> body;
-    private final Executor context;
+    private final Executor traceContext;
 
     AsyncTask(Function<? super LockGrant, ? extends CompletionStage<T>> body) {
         this(body, Runnable::run);
     }
 
     /**
-     * Creates a task that runs in the given context.
+     * Creates a task that runs in the given trace context.
      *
-     * @param context runs the task and completes the result, directly on the calling thread
+     * @param traceContext runs the task and completes the result, directly on the calling thread
      */
-    AsyncTask(Function<? super LockGrant, ? extends CompletionStage<T>> body, Executor context) {
+    AsyncTask(Function<? super LockGrant, ? extends CompletionStage<T>> body, Executor traceContext) {
         this.body = Objects.requireNonNull(body, "body");
-        this.context = context;
+        this.traceContext = traceContext;
     }
 
     /**
      * Runs the task once the lock is acquired.
      *
-     * @param acquire is cancelled if the result is completed first
+     * @param acquire the pending acquire, which is cancelled if the returned future completes first
      */
     CompletableFuture<T> runAfter(CompletableFuture<LockGrant> acquire) {
         return start(acquire, this::onAcquired);
@@ -65,7 +65,7 @@ final class AsyncTask<T extends @Nullable Object> {
         CompletableFuture<?> unused =
                 acquire.whenComplete(
                         (value, failure) ->
-                                context.execute(
+                                traceContext.execute(
                                         failure == null
                                                 ? () -> onValue.accept(value)
                                                 : () -> result.completeExceptionally(failure)));
@@ -102,7 +102,7 @@ final class AsyncTask<T extends @Nullable Object> {
                 grant.releaseAsync()
                         .whenComplete(
                                 (released, releaseFailure) ->
-                                        context.execute(
+                                        traceContext.execute(
                                                 () ->
                                                         complete(
                                                                 value,

@@ -44,12 +44,11 @@ import java.util.function.Supplier;
  * has elapsed. As soon as it is lost according to the local clock, {@link #isHeldByCurrentThread}
  * is false and {@link #holdCount} is 0.
  *
- * <p>Each loss is reported to the thread once: by one of these two methods, or by a {@link
+ * <p>Each loss is reported to the thread once: by the result of {@code isHeldByCurrentThread} or {@code holdCount}, or by a {@link
  * LockLostException} from {@link #unlock} or from a method of {@link Lock} that acquires the lock.
  * An inner {@code lock()} therefore never reacquires what an outer block believes it still holds.
  * Once the loss has been reported, the thread may acquire the lock again, in a new session. {@link
- * #unlock} then applies to the new hold first, and each surplus call, which belongs to the lost
- * hold, throws {@link LockLostException}. Grants are independent of the thread: the loss of the
+ * #unlock} then applies to the new hold first. Further calls are matched against the lost hold, and throw {@link LockLostException}. Grants are independent of the thread: the loss of the
  * thread's hold neither affects existing grants nor prevents new ones.
  *
  * <p>A thread that ends without {@link #unlock} does not free the lock, because the work done under
@@ -126,7 +125,7 @@ public interface DistributedLock extends Lock {
      * less means a single attempt without waiting in the queue, like {@link #tryLock()}.
      *
      * <p>A free lock is acquired however short the time: while a leader is connected, the call
-     * waits for its first response. The call may therefore overrun the given time by 50 ms or by
+     * waits for the leader's first response. The call may therefore overrun the given time by 50 ms or by
      * the usual response time, whichever is longer, but by at most a second. Without a leader, the
      * call returns on time. If the time is too short for any response, the call does not wait in
      * the queue.
@@ -198,7 +197,7 @@ public interface DistributedLock extends Lock {
     default void run(Runnable body) {
         Objects.requireNonNull(body, "body");
         lock();
-        try (Unlocking end = this::unlock) {
+        try (Unlocking unlocking = this::unlock) {
             body.run();
         }
     }
@@ -215,7 +214,7 @@ public interface DistributedLock extends Lock {
     default <T extends @Nullable Object> T call(Callable<T> body) throws Exception {
         Objects.requireNonNull(body, "body");
         lock();
-        try (Unlocking end = this::unlock) {
+        try (Unlocking unlocking = this::unlock) {
             return body.call();
         }
     }
@@ -238,7 +237,7 @@ public interface DistributedLock extends Lock {
             throws InterruptedException, TimeoutException {
         Objects.requireNonNull(body, "body");
         lockWithin(longest);
-        try (Unlocking end = this::unlock) {
+        try (Unlocking unlocking = this::unlock) {
             body.run();
         }
     }
@@ -257,7 +256,7 @@ public interface DistributedLock extends Lock {
             throws Exception {
         Objects.requireNonNull(body, "body");
         lockWithin(longest);
-        try (Unlocking end = this::unlock) {
+        try (Unlocking unlocking = this::unlock) {
             return body.call();
         }
     }
@@ -284,7 +283,7 @@ public interface DistributedLock extends Lock {
      * <p>If the client has an observation registry, the task runs and the future completes in the
      * scope of the caller's current observation.
      *
-     * @param body the task, called like a dependent of {@link #acquireAsync()}
+     * @param body the task, which runs on the same thread as would a dependent stage of {@link #acquireAsync()}
      * @return completes with the result of the task after the lock is released; fails as {@link
      *     #acquire()} does if the lock was not acquired
      */
@@ -458,11 +457,10 @@ public interface DistributedLock extends Lock {
 
     /**
      * Acquires the lock asynchronously. Cancelling the future, or completing it in any other way,
-     * leaves the queue or releases the lock. While the acquire is waiting, the same happens when a
-     * stage derived from the future is cancelled or completed, as in {@code
-     * acquireAsync().thenCompose(work).orTimeout(...)}, because the function that was to use the
-     * grant would not run. A {@link CompletableFuture#copy copy} can be cancelled or completed
-     * without this effect. Dependents run on the client's callback executor or, once the future is
+     * leaves the queue or releases the lock. 
+ *
+ * <p>While the acquire is waiting, cancelling or completing a derived stage has the same effect, because the function that was to use the grant would never run. An example is the timeout in {@code acquireAsync().thenCompose(work).orTimeout(...)}. A {@link CompletableFuture#copy copy} can be cancelled or completed
+     * without this effect. Dependent stages run on the client's callback executor or, once the future is
      * complete, on the thread that adds them.
      *
      * <p>Once the lock is granted, only the code that receives the grant can release it. If a stage

@@ -49,8 +49,7 @@ public interface DistributedSemaphore {
 
     /**
      * Asks the cluster how many permits are currently free. Use this only for monitoring: the
-     * number may have changed by the time it is returned, and waiters come first. Holders beyond
-     * those that {@link RaftLockClient#details} lists count as one permit each. Fails as {@link
+     * number may have changed by the time it is returned, and waiters come first. If there are more holders than {@link RaftLockClient#details} lists, each unlisted holder is assumed to have one permit. Fails as {@link
      * #permitsInForce} does.
      */
     default int availablePermits() {
@@ -114,7 +113,7 @@ public interface DistributedSemaphore {
     @SuppressWarnings("try") // the resource is there to be closed
     default void run(Runnable body) {
         Objects.requireNonNull(body, "body");
-        try (Unlocking end = acquire()::release) {
+        try (Unlocking unlocking = acquire()::release) {
             body.run();
         }
     }
@@ -129,7 +128,7 @@ public interface DistributedSemaphore {
     @SuppressWarnings("try") // the resource is there to be closed
     default <T extends @Nullable Object> T call(Callable<T> body) throws Exception {
         Objects.requireNonNull(body, "body");
-        try (Unlocking end = acquire()::release) {
+        try (Unlocking unlocking = acquire()::release) {
             return body.call();
         }
     }
@@ -147,7 +146,7 @@ public interface DistributedSemaphore {
     @SuppressWarnings("try") // the resource is there to be closed
     default void run(Duration longest, Runnable body) throws TimeoutException {
         Objects.requireNonNull(body, "body");
-        try (Unlocking end = acquireWithin(longest)::release) {
+        try (Unlocking unlocking = acquireWithin(longest)::release) {
             body.run();
         }
     }
@@ -164,7 +163,7 @@ public interface DistributedSemaphore {
     default <T extends @Nullable Object> T call(Duration longest, Callable<T> body)
             throws Exception {
         Objects.requireNonNull(body, "body");
-        try (Unlocking end = acquireWithin(longest)::release) {
+        try (Unlocking unlocking = acquireWithin(longest)::release) {
             return body.call();
         }
     }

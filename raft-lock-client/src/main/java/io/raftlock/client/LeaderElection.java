@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * });
  * }</pre>
  *
- * <p>If a leader is cut off, its leadership is revoked by its own local clock before another
+ * <p>If the elected candidate is cut off from the cluster, its client revokes the leadership, based on the local clock, before another
  * candidate can be elected. A process that was paused notices this late; storage that checks the
  * {@link FencingToken} of reads and writes is protected in that case too.
  */
@@ -83,8 +83,7 @@ public interface LeaderElection {
     /**
      * Asks the cluster for all candidates, as {@link RaftLockClient#details} does.
      *
-     * @return the leader first, then the others in the order in which they will lead; at least the
-     *     first twenty or so
+     * @return the leader first, then the others in the order in which they will lead. A long list may be truncated, but has at least the first twenty or so
      * @throws ClusterUnavailableException if there is no response within the request timeout
      * @throws IllegalStateException if the client is closed
      */
@@ -100,7 +99,7 @@ public interface LeaderElection {
      */
     Observation observe(Consumer<? super Optional<LockInfo>> observer);
 
-    /** An observer's subscription. It ends when it or its client is closed. */
+    /** An observer's subscription. Closing the client also ends the subscription. */
     interface Observation extends AutoCloseable {
         /** Ends the subscription. A call of the observer that is in progress is not interrupted. */
         @Override

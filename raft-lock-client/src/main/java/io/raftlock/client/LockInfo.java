@@ -13,8 +13,7 @@ import io.raftlock.protocol.SessionId;
  * @param clientPid the process id of the holder
  * @param metadata the metadata of the acquire ({@link AcquireOptions#metadata}), or empty
  * @param waiters the number of waiters
- * @param lastToken the greatest token that the holder can have; greater than {@code token} if the
- *     lock is cached
+ * @param lastToken the greatest token that the holder can have; greater than {@code token} if the client caches the lock, because each local reuse gets a new token
  */
 public record LockInfo(
         String name,
@@ -42,7 +41,7 @@ public record LockInfo(
 
     /**
      * Returns whether the lock is cached by its client ({@link AcquireOptions#cacheFor}). Only that
-     * client knows whether it is in use.
+     * client knows whether the lock is in use.
      */
     public boolean isCached() {
         return lastToken.compareTo(token) > 0;

@@ -18,8 +18,8 @@ import java.util.Optional;
  * @param permits the number of permits held or requested
  * @param token the token of the grant; empty for a waiter
  * @param heldFor the time since the grant, excluding periods without a leader; empty for a waiter
- * @param left the maximum time until the hold ends; empty if there is no limit
- * @param isCached see {@link LockInfo#isCached}
+ * @param left the maximum time left until the hold ends; empty if there is no limit
+ * @param isCached whether the holder's client caches the lock; see {@link LockInfo#isCached}
  */
 public record LockUser(
         Optional<SessionId> session,

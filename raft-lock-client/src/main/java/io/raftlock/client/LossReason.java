@@ -9,9 +9,7 @@ public enum LossReason {
      */
     LEASE_RAN_OUT,
     /**
-     * The cluster reports that there is no such session: no keep-alive arrived in time, or the
-     * cluster was restored. Or the client has failed internally, as after an {@link
-     * OutOfMemoryError}, and leaves the session to expire. The message of the exception says which.
+     * The session has expired or was abandoned. Either the cluster no longer knows the session, because no keep-alive arrived in time or the cluster was restored from a backup, or the client has abandoned it after an internal failure such as an {@link OutOfMemoryError}. The exception message says which.
      */
     SESSION_EXPIRED,
     /** The cluster reports that the session was closed, though not by this client. */

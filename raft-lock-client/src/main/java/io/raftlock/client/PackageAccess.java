@@ -26,14 +26,14 @@ final class PackageAccess extends ApiAccess {
     @Override
     public <T extends @Nullable Object> CompletableFuture<T> runAsync(
             DistributedLock lock,
-            @Nullable Duration longest,
+            @Nullable Duration maxWait,
             AcquireOptions options,
             Function<? super LockGrant, ? extends CompletionStage<T>> body,
             Executor context) {
         AsyncTask<T> task = new AsyncTask<>(body, context);
-        return longest == null
+        return maxWait == null
                 ? task.runAfter(lock.acquireAsync(options))
-                : task.runWithin(lock, longest, options);
+                : task.runWithin(lock, maxWait, options);
     }
 
     @Override

@@ -96,7 +96,7 @@ public final class RaftLockClient implements AutoCloseable {
      *
      * <p>The members of the set are the same locks that {@link #lock} returns for these names, so
      * the set and the single locks exclude each other. A thread that holds the set cannot also
-     * acquire one of its locks, alone or in another set, or the other way round. Such a call is
+     * acquire one of its locks, alone or in another set. Nor can a thread that holds one of the locks acquire the set. Such a call is
      * refused at once with {@link RefusalCode#ALREADY_HELD}.
      *
      * @param names up to 32; the order does not matter
@@ -121,21 +121,19 @@ public final class RaftLockClient implements AutoCloseable {
         return locks.latch(Arguments.lockName(name), count);
     }
 
-    /** Takes up a detached hold, as {@link #takeUp(DetachedHold, AcquireOptions)} does. */
+    /** Claims a detached hold, as {@link #takeUp(DetachedHold, AcquireOptions)} does. */
     public Optional<LockGrant> takeUp(DetachedHold hold) {
         return takeUp(hold, AcquireOptions.defaults());
     }
 
     /**
-     * Takes up a hold that was detached ({@link LockGrant#detach}), by this or any other
-     * application, ahead of any waiters. The grant has a new token. Not interruptible; the
+     * Takes up a detached hold: claims the lock that {@link LockGrant#detach} left reserved, ahead of any waiters. The hold may have been detached by this or any other application. The grant has a new token. Not interruptible; the
      * interrupt flag stays set.
      *
      * <p>If the call fails, the client cancels it, even if the client is closed right afterwards.
-     * The cluster then keeps the reservation, and the call can be retried. But if the session ends
-     * before the cancel arrives, or {@link #close()} does not reach the cluster, a take-up that
-     * took effect ends with the session, and the reservation is gone. The same happens if a node of
-     * the cluster is too old to restore the reservation.
+     * The cluster then keeps the reservation, and the call can be retried. However, if the failed call did take effect in the cluster, the reservation is lost in these cases:
+ *
+ * <ul><li>The session ends before the cancellation arrives. <li>{@link #close()} cannot reach the cluster. <li>A node is too old to restore the reservation.</ul>
      *
      * @return the grant, or empty if the reservation has expired or was already taken up
      * @throws ClusterUnavailableException if there is no response within the request timeout
@@ -235,8 +233,7 @@ public final class RaftLockClient implements AutoCloseable {
     /**
      * Asks the cluster, as {@link #describe} does, whether a lock is still held by the grant with
      * this token. If there are several holders, each one that {@link #details} lists has a current
-     * token. The lock may be lost a moment later. Storage that compares tokens is protected in that
-     * case too; this method is for storage that cannot.
+     * token. The lock may be lost a moment later. Storage that compares tokens itself is protected in that case too; this method is for storage that cannot compare them.
      *
      * @param name a valid lock name, as for {@link #lock}
      * @param token from {@link LockGrant#token}
@@ -294,13 +291,11 @@ public final class RaftLockClient implements AutoCloseable {
     /**
      * Closes the session, which releases all its locks, and stops the client's threads. Takes at
      * most two seconds: if the cluster is not reached in that time, the locks become free when the
-     * session expires. Releases that were not awaited ({@link AcquireOptions#asyncRelease}) and
-     * detaches in progress are confirmed first; a detach that is not confirmed in time fails with
-     * {@link LockLostException}. Waiting calls, and all later ones, fail with {@link
-     * IllegalStateException}. Grants that are held are lost with {@link LossReason#CLIENT_CLOSED};
-     * {@link #close(Duration)} waits for them. Candidates resign; their listeners and tasks have
-     * one second to return before others can be elected. Call {@link Candidate#resign} first to
-     * wait for them. Not interruptible; the interrupt flag stays set. A second call does nothing.
+     * session expires. 
+ *
+ * <ul><li>Asynchronous releases ({@link AcquireOptions#asyncRelease}) and {@link LockGrant#detach} calls in progress are confirmed first. A detach that is not confirmed in time fails with {@link LockLostException}. <li>Waiting calls, and all later ones, fail with {@link IllegalStateException}. <li>Grants that are held are lost with {@link LossReason#CLIENT_CLOSED}. Use {@link #close(Duration)} to wait for their release. <li>Election candidates resign. Their listeners and tasks have one second to return before other candidates can be elected. To wait longer, call {@link Candidate#resign} first.</ul>
+ *
+ * <p>Not interruptible; the interrupt flag stays set. A second call does nothing.
      */
     @Override
     public void close() {
@@ -325,9 +320,7 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Makes {@link #close(Duration)} wait for the given work as it waits for holders, and keep
-     * serving {@link #takeUp} in the meantime. This is meant for work under a detached hold, which
-     * needs this client to release its lock. {@link #close()} does not wait.
+     * Delays {@link #close(Duration)} until the given work completes, as a held lock would. {@link #takeUp} remains usable in the meantime. This is meant for work under a {@link DetachedHold}, which needs this client to claim and release its lock at the end. {@link #close()} does not wait.
      *
      * @param work completes, in any way, when it no longer needs this client
      */
@@ -519,7 +512,7 @@ public final class RaftLockClient implements AutoCloseable {
          * thread.
          *
          * <p>Tasks on the executor may call methods that block, and may wait for the future of an
-         * acquire. Stages made from that future, and the future of a release, complete on the
+         * acquire. However, stages derived from that future, and the future of a release, complete on the
          * executor: a task that waits for them needs a second executor thread.
          *
          * <p>By default, session listeners and election observers run on threads separate from all
@@ -555,7 +548,7 @@ public final class RaftLockClient implements AutoCloseable {
          * begin with {@code raftlock.client}, and the tag {@code client} has the name of the
          * client. Default: no meters.
          *
-         * @param lockTag returns the tag {@code lock} for the name of a lock, such as {@code
+         * @param lockTag maps a lock name to the value of the {@code lock} tag, such as {@code
          *     orders} for {@code orders/42}. Each value gets its own meters, so keep the number of
          *     values small. Must return quickly
          */
@@ -573,7 +566,7 @@ public final class RaftLockClient implements AutoCloseable {
          * DistributedLock#runAsync} keep the caller's current observation. Default: no
          * observations.
          *
-         * @param registry its handlers run on the caller's thread or on the callback executor, and
+         * @param registry the registry, whose handlers run on the caller's thread or on the callback executor, and
          *     must not acquire locks. An exception from a handler does not affect the lock
          */
         public Builder observationRegistry(ObservationRegistry registry) {

@@ -15,7 +15,7 @@ public enum RefusalCode {
      * permits, or as a latch with a different count.
      */
     WRONG_KIND,
-    /** A reader asked for the write lock while another reader is waiting for it. */
+    /** A reader asked for the write lock while another reader is already waiting to upgrade. */
     UPGRADE_NOT_ALLOWED,
     /** The lock name is empty, too long, or contains characters that are not allowed. */
     INVALID_NAME,

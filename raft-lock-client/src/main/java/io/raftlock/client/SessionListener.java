@@ -18,8 +18,7 @@ import java.time.Duration;
 public interface SessionListener {
 
     /**
-     * Called when the client has had no leader for a sixth of the session's time to live, but at
-     * least half a second and at most two. Most leader changes are shorter, and are not reported.
+     * Called when the client has had no leader for a sixth of the session's time to live. That delay is at least half a second and at most two seconds. Most leader changes are shorter, and are not reported.
      * The locks are still held; new acquires wait. This event precedes {@link #onSuspect}, and also
      * occurs if a client's first call finds no leader.
      *
@@ -37,7 +36,7 @@ public interface SessionListener {
     default void onConnected() {}
 
     /**
-     * Called when no node has confirmed the session for a third of its time to live. The locks are
+     * Called when the session becomes suspect: no node has confirmed it for a third of its time to live. The locks are
      * still held.
      *
      * @param left time until the client gives up the session unless a node confirms it
@@ -56,8 +55,7 @@ public interface SessionListener {
     default void onLost(LossReason reason) {}
 
     /**
-     * Called when a lock was lost before its release took effect, and the loss was not reported to
-     * its holder because it did not wait for the release ({@link AcquireOptions#asyncRelease}). A
+     * Called when a lock was lost before its release took effect. This applies only to {@linkplain AcquireOptions#asyncRelease asynchronous releases}, which return too early to report the loss to the holder. A
      * release that waits throws {@link LockLostException} instead. If the session has ended, {@link
      * #onLost} follows.
      *

@@ -80,8 +80,7 @@ public final class TlsOptions {
     /**
      * Trusts CA certificates that are not in a file. Replaces any set with {@link #authority}.
      *
-     * @param current returns one or more certificates. It is called again, on a background thread,
-     *     whenever the client connects, and later connections use a changed result
+     * @param current returns one or more certificates. The supplier is called again, on a background thread, whenever the client connects. If the result has changed, later connections use the new certificates
      */
     public TlsOptions authorities(Supplier<? extends Collection<X509Certificate>> current) {
         Objects.requireNonNull(current, "current");
@@ -116,8 +115,7 @@ public final class TlsOptions {
      * Authenticates with a key and certificate that are not in files. Replaces any set with {@link
      * #certificate}.
      *
-     * @param current returns the private key with its chain of X.509 certificates. It is called
-     *     again like the supplier of {@link #authorities}
+     * @param current returns the private key with its chain of X.509 certificates. The supplier is polled for changes as described for {@link #authorities}
      */
     public TlsOptions keyEntry(Supplier<KeyStore.PrivateKeyEntry> current) {
         Objects.requireNonNull(current, "current");
@@ -178,7 +176,7 @@ public final class TlsOptions {
                 identity == null ? storeIdentity : identity.reader().get());
     }
 
-    /** Adds the authorities in the store to the list, and returns the first key. */
+    /** Adds the key store's CA certificates to {@code trusted}, and returns its first private key and chain, or null if it has none. */
     private @Nullable Identity readStore(Path file, List<X509Certificate> trusted) {
         Identity firstIdentity = null;
         try (InputStream in = Files.newInputStream(file)) {

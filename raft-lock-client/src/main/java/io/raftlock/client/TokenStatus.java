@@ -6,7 +6,7 @@ package io.raftlock.client;
  */
 public enum TokenStatus {
     /**
-     * The lock is held by the grant with this token, or has been cached by its client since then
+     * The lock is held by the grant with this token, or its client has kept it cached ever since that grant
      * ({@link AcquireOptions#cacheFor}).
      */
     CURRENT,
@@ -15,9 +15,7 @@ public enum TokenStatus {
     STALE,
 
     /**
-     * The token is greater than the holder's, so the cluster has not issued it for this lock. This
-     * is also the result for the newest holders of a lock that has more holders than {@link
-     * RaftLockClient#details} lists.
+     * The token is greater than the holder's, so the cluster has not issued it for this lock. A valid token also gets this result if the lock has so many holders that {@link RaftLockClient#details} omits the newest, including the one with this token.
      */
     UNKNOWN
 }

@@ -1,9 +1,6 @@
 package io.raftlock.client;
 
-/**
- * An unlock as a try-with-resources resource, so that its exception does not replace one thrown by
- * the body.
- */
+/** Releases a lock at the end of a try-with-resources statement. Unlike in a {@code finally} block, an exception from the release does not replace one thrown by the body. */
 interface Unlocking extends AutoCloseable {
     @Override
     void close();

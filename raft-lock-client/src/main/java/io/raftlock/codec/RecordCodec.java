@@ -40,7 +40,7 @@ public abstract class RecordCodec<I, O, E extends Exception> {
             Reader<I, ?, E> reader, Writer<O, Object, E> writer) {}
 
     private final Map<Type, Encoding<I, O, E>> encodings = new ConcurrentHashMap<>();
-    private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
+    private final Map<Class<?>, RecordLayout> layouts = new ConcurrentHashMap<>();
 
     /**
      * Reads the code of an enum constant or of a variant, which is a subtype of a sealed interface.
@@ -62,17 +62,17 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         encodings.put(type, new Encoding<>(reader, (Writer<O, Object, E>) writer));
     }
 
-    /** Registers an enum that is encoded as its code. {@code of} must throw for an unknown code. */
-    protected final <T> void defineEnum(Class<T> type, IntFunction<T> of, ToIntFunction<T> code) {
+    /** Registers an enum that is encoded as its code. {@code fromCode} must throw for an unknown code. */
+    protected final <T> void defineEnum(Class<T> type, IntFunction<T> fromCode, ToIntFunction<T> code) {
         define(
                 type,
-                in -> constant(of, readCode(in)),
+                in -> decodeConstant(fromCode, readCode(in)),
                 (out, value) -> writeCode(out, code.applyAsInt(value)));
     }
 
-    private <T> T constant(IntFunction<T> of, int code) throws E {
+    private <T> T decodeConstant(IntFunction<T> fromCode, int code) throws E {
         try {
-            return of.apply(code);
+            return fromCode.apply(code);
         } catch (RuntimeException unknown) {
             throw invalid(String.valueOf(unknown.getMessage()), unknown);
         }
@@ -126,14 +126,15 @@ public abstract class RecordCodec<I, O, E extends Exception> {
 
     /**
      * Reads the first {@code count} components of a record, which must have a public constructor
-     * for exactly those.
+     * that takes exactly those components.
      */
     public final <T> T readFirst(I in, Class<T> type, int count) throws E {
-        return type.cast(shapeOf(type).read(in, count));
+        return type.cast(layoutOf(type).read(in, count));
     }
 
+/** Writes the first {@code count} components of a record. */
     public final void writeFirst(O out, Object record, int count) throws E {
-        shapeOf(record.getClass()).write(out, record, count);
+        layoutOf(record.getClass()).write(out, record, count);
     }
 
     public final <T> List<T> readList(I in, Reader<I, T, E> element) throws E {
@@ -170,35 +171,35 @@ public abstract class RecordCodec<I, O, E extends Exception> {
                     (out, values) -> writeList(out, (List<?>) values, element.writer()));
         }
         if (type instanceof Class<?> record && record.isRecord()) {
-            Shape shape = shapeOf(record);
-            int count = shape.parts.size();
+            RecordLayout layout = layoutOf(record);
+            int count = layout.components.size();
             return new Encoding<>(
-                    in -> shape.read(in, count), (out, value) -> shape.write(out, value, count));
+                    in -> layout.read(in, count), (out, value) -> layout.write(out, value, count));
         }
         throw new IllegalStateException("no encoding is defined for " + type);
     }
 
-    private Shape shapeOf(Class<?> record) {
-        return shapes.computeIfAbsent(record, Shape::new);
+    private RecordLayout layoutOf(Class<?> record) {
+        return layouts.computeIfAbsent(record, RecordLayout::new);
     }
 
     /** The components and constructors of a record. */
-    private final class Shape {
+    private final class RecordLayout {
         final Class<?> record;
-        final List<Part> parts = new ArrayList<>();
+        final List<Component> components = new ArrayList<>();
 
         /** The constructors that take a prefix of the components, indexed by parameter count. */
         final Constructor<?>[] constructors;
 
-        Shape(Class<?> record) {
+        RecordLayout(Class<?> record) {
             this.record = record;
-            RecordComponent[] components = record.getRecordComponents();
-            Class<?>[] componentTypes = new Class<?>[components.length];
-            for (int index = 0; index < components.length; index++) {
-                parts.add(new Part(components[index]));
-                componentTypes[index] = components[index].getType();
+            RecordComponent[] declaredComponents = record.getRecordComponents();
+            Class<?>[] componentTypes = new Class<?>[declaredComponents.length];
+            for (int index = 0; index < declaredComponents.length; index++) {
+                components.add(new Component(declaredComponents[index]));
+                componentTypes[index] = declaredComponents[index].getType();
             }
-            constructors = new Constructor<?>[components.length + 1];
+            constructors = new Constructor<?>[declaredComponents.length + 1];
             for (Constructor<?> constructor : record.getConstructors()) {
                 int count = constructor.getParameterCount();
                 if (Arrays.equals(
@@ -211,15 +212,15 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         Object read(I in, int count) throws E {
             Object[] values = new Object[count];
             for (int index = 0; index < count; index++) {
-                values[index] = parts.get(index).encoding().reader().read(in);
+                values[index] = components.get(index).encoding().reader().read(in);
             }
             try {
                 return constructors[count].newInstance(values);
-            } catch (InvocationTargetException refused) {
-                if (refused.getCause() instanceof Error error) {
+            } catch (InvocationTargetException constructorFailure) {
+                if (constructorFailure.getCause() instanceof Error error) {
                     throw error;
                 }
-                throw invalid("invalid " + record.getSimpleName(), refused.getCause());
+                throw invalid("invalid " + record.getSimpleName(), constructorFailure.getCause());
             } catch (ReflectiveOperationException notPublic) {
                 throw new IllegalStateException("cannot construct " + record, notPublic);
             }
@@ -227,21 +228,21 @@ public abstract class RecordCodec<I, O, E extends Exception> {
 
         void write(O out, Object value, int count) throws E {
             for (int index = 0; index < count; index++) {
-                Part part = parts.get(index);
-                part.encoding().writer().write(out, part.of(value));
+                Component component = components.get(index);
+                component.encoding().writer().write(out, component.valueIn(value));
             }
         }
     }
 
     /** One component of a record. */
-    private final class Part {
+    private final class Component {
         private final Type type;
         private final Method accessor;
 
         /** Looked up at first use: a component that is never encoded needs no encoding. */
         private volatile @Nullable Encoding<I, O, E> encoding;
 
-        Part(RecordComponent component) {
+        Component(RecordComponent component) {
             type = component.getGenericType();
             accessor = component.getAccessor();
         }
@@ -255,7 +256,7 @@ public abstract class RecordCodec<I, O, E extends Exception> {
             return cachedEncoding;
         }
 
-        Object of(Object record) {
+        Object valueIn(Object record) {
             try {
                 return accessor.invoke(record);
             } catch (ReflectiveOperationException notPublic) {

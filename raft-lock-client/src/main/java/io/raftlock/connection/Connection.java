@@ -21,14 +21,14 @@ import java.util.function.Function;
  * A connection to one node, with any number of requests in flight. It has no timeouts and retries
  * nothing. When it closes, unanswered requests fail with an {@link IOException} that says why.
  *
- * <p>Owned by its event loop, where futures complete. Any thread may open it, send requests and
+ * <p>Owned by its event loop, where futures complete. Any thread may open the connection, send requests and
  * close it.
  */
 public final class Connection {
     private final Executor loopExecutor;
     private final Request.Hello hello;
     private final Consumer<Response> pushListener;
-    private final FrameChannel frames;
+    private final FrameChannel frameChannel;
     private final Conversation<CompletableFuture<Response>> conversation;
     private final CompletableFuture<Response> greeting = new CompletableFuture<>();
     private final CompletableFuture<IOException> closed = new CompletableFuture<>();
@@ -56,32 +56,32 @@ public final class Connection {
             Executor loopExecutor,
             Request.Hello hello,
             Consumer<Response> pushListener,
-            Function<FrameChannel.Listener, FrameChannel> channel) {
+            Function<FrameChannel.Listener, FrameChannel> channelFactory) {
         this.loopExecutor = loopExecutor;
         this.hello = hello;
         this.pushListener = pushListener;
-        frames = channel.apply(new Events());
+        frameChannel = channelFactory.apply(new ChannelListener());
         conversation = new Conversation<>(hello);
     }
 
     /**
      * Starts connecting, and returns the response to {@link Request.Hello}.
      *
-     * @param node a bootstrap with the remote address set, but no event loop or handler
-     * @param secure adds the TLS handlers, if any
+     * @param bootstrap a bootstrap with the remote address set, but no event loop or handler
+     * @param tlsInitializer adds the TLS handlers, if any
      */
-    public CompletableFuture<Response> open(Bootstrap node, Consumer<Channel> secure) {
-        loopExecutor.execute(() -> frames.connect(node, secure, frames::fail));
+    public CompletableFuture<Response> open(Bootstrap bootstrap, Consumer<Channel> tlsInitializer) {
+        loopExecutor.execute(() -> frameChannel.connect(bootstrap, tlsInitializer, frameChannel::fail));
         return greeting;
     }
 
-    /** Returns the response to {@link Request.Hello}. */
+    /** Returns the node's greeting: its response to {@link Request.Hello}. */
     public CompletableFuture<Response> greeting() {
         return greeting;
     }
 
     /**
-     * Sends a request, whether or not the node understands it. Call this method only after {@link
+     * Sends a request and returns its response, without checking that the node's protocol version supports the request. Call this method only after {@link
      * #greeting()} has completed with a {@link Response.Welcome}.
      */
     public CompletableFuture<Response> ask(Request request) {
@@ -97,9 +97,9 @@ public final class Connection {
         }
         long callId = conversation.begin(answer);
         try {
-            frames.send(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, callId, request));
+            frameChannel.send(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, callId, request));
         } catch (RuntimeException unencodable) {
-            frames.fail(unencodable);
+            frameChannel.fail(unencodable);
         }
     }
 
@@ -123,7 +123,7 @@ public final class Connection {
     public void close() {
         loopExecutor.execute(
                 () -> {
-                    frames.close();
+                    frameChannel.close();
                     end(new IOException("the connection was closed"));
                 });
     }
@@ -144,7 +144,7 @@ public final class Connection {
         }
     }
 
-    private final class Events implements FrameChannel.Listener {
+    private final class ChannelListener implements FrameChannel.Listener {
         @Override
         public void connected() {
             send(hello, greeting);
@@ -159,7 +159,7 @@ public final class Connection {
             } else if (response instanceof Response.Refused refused
                     && refused.code() == ErrorCode.MALFORMED) {
                 // The node could not read a call id, and is about to close the connection.
-                frames.fail(FailureText.of(refused), null);
+                frameChannel.fail(FailureText.of(refused), null);
             } else if (frame.isPush()) {
                 pushListener.accept(response);
             }
@@ -167,7 +167,7 @@ public final class Connection {
 
         @Override
         public void closed(String reason) {
-            end(new IOException(reason, frames.failure()));
+            end(new IOException(reason, frameChannel.failure()));
         }
     }
 }

@@ -22,8 +22,7 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * Exchanges frames with one node over a Netty channel, with or without TLS. All frames sent in one
- * turn of the event loop are written at once. Owned by that loop.
+ * Exchanges frames with one node over a Netty channel, with or without TLS. All frames sent in one iteration of the event loop are written together. Owned by that loop.
  */
 public class FrameChannel {
     private static final int INITIAL_BUFFER_BYTES = 4 * 1024;
@@ -37,7 +36,7 @@ public class FrameChannel {
     private @Nullable SslHandler tls;
     private @Nullable ByteBuf writeBuffer;
     private @Nullable Throwable failure;
-    private boolean hasReceived;
+    private boolean hasReceivedBytes;
     private boolean isFlushScheduled;
     private boolean isClosed;
 
@@ -60,38 +59,38 @@ public class FrameChannel {
     /**
      * Starts connecting. No callback runs before this method returns.
      *
-     * @param node a bootstrap with the remote address set; this method sets its event loop and
+     * @param bootstrap a bootstrap with the remote address set; this method sets its event loop and
      *     handler
-     * @param secure adds the TLS handlers, if any
-     * @param ifUnreachable called if the attempt fails; must try another address or call {@link
+     * @param tlsInitializer adds the TLS handlers, if any
+     * @param onConnectFailure called if the attempt fails; must try another address or call {@link
      *     #fail}
      */
     public void connect(
-            Bootstrap node, Consumer<Channel> secure, Consumer<Throwable> ifUnreachable) {
+            Bootstrap bootstrap, Consumer<Channel> tlsInitializer, Consumer<Throwable> onConnectFailure) {
         ChannelInitializer<Channel> handlers =
                 new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel newChannel) {
                         channel = newChannel;
                         newChannel.pipeline().addLast(new PortCheck());
-                        secure.accept(newChannel);
+                        tlsInitializer.accept(newChannel);
                         tls = newChannel.pipeline().get(SslHandler.class);
                         FramePipeline.addClientHandlers(newChannel.pipeline());
                         newChannel.pipeline().addLast(new Receiver());
                     }
                 };
-        ChannelFuture connectFuture = node.group(loop).handler(handlers).connect();
+        ChannelFuture connectFuture = bootstrap.group(loop).handler(handlers).connect();
         if (connectFuture.cause() != null) {
-            // After an immediate failure, such as too many open files, listeners would run on
-            // another thread.
-            loop.execute(() -> ifUnreachable.accept(connectFuture.cause()));
+// After an immediate failure, such as too many open files, Netty would run the
+// future's listeners on a thread other than the loop.
+            loop.execute(() -> onConnectFailure.accept(connectFuture.cause()));
             return;
         }
         ChannelFuture unused =
                 connectFuture.addListener(
                         attempt -> {
                             if (!attempt.isSuccess()) {
-                                ifUnreachable.accept(attempt.cause());
+                                onConnectFailure.accept(attempt.cause());
                             } else if (tls == null && !isClosed) {
                                 listener.connected();
                             }
@@ -145,7 +144,7 @@ public class FrameChannel {
 
     /** Closes the channel without telling the listener. */
     public void close() {
-        // Frames already handed over, such as the end of a session, are still sent.
+        // Buffered frames, such as a request to close the session, are still sent.
         flush();
         isClosed = true;
         if (channel != null) {
@@ -171,7 +170,7 @@ public class FrameChannel {
     private final class PortCheck extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            hasReceived = true;
+            hasReceivedBytes = true;
             ByteBuf bytes = (ByteBuf) message;
             String wrongPortMessage = FailureText.ofFirstBytes(bytes, tls != null);
             if (wrongPortMessage == null) {
@@ -205,16 +204,15 @@ public class FrameChannel {
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            fail(hasReceived ? "closed by the node" : FailureText.ofSilentClose(tls != null), null);
+            fail(hasReceivedBytes ? "closed by the node" : FailureText.ofSilentClose(tls != null), null);
         }
 
         /**
-         * Reports an early reset as a silent close: a peer that closes with unread input resets the
-         * connection.
+         * Fails the channel. A reset before the first byte arrives is reported as a close without an answer, because TCP resets the connection when a peer closes it with unread input.
          */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            if (!hasReceived && cause instanceof IOException && !TlsFailure.isCause(cause)) {
+            if (!hasReceivedBytes && cause instanceof IOException && !TlsFailure.isCause(cause)) {
                 fail(FailureText.ofSilentClose(tls != null), cause);
             } else {
                 fail(cause);

@@ -13,7 +13,7 @@ import java.util.List;
  * @param chain the key's certificate, followed by the certificates that link it to a CA
  */
 public record Identity(PrivateKey key, List<X509Certificate> chain) {
-    private static final byte[] SAMPLE = {1, 2, 3};
+    private static final byte[] TEST_MESSAGE = {1, 2, 3};
 
     public Identity {
         chain = List.copyOf(chain);
@@ -49,7 +49,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
                                 default -> "EdDSA";
                             });
             signature.initSign(key);
-            signature.update(SAMPLE);
+            signature.update(TEST_MESSAGE);
             signatureBytes = signature.sign();
         } catch (GeneralSecurityException unsupported) {
             throw new IllegalArgumentException(
@@ -59,7 +59,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
         }
         try {
             signature.initVerify(chain.get(0).getPublicKey());
-            signature.update(SAMPLE);
+            signature.update(TEST_MESSAGE);
             return signature.verify(signatureBytes);
         } catch (GeneralSecurityException differentKeyType) {
             return false;

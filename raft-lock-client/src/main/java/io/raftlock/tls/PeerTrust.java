@@ -35,7 +35,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
      * The authentication type passed to the JDK. TLS 1.3 cipher suites do not depend on the key
      * type.
      */
-    private static final String ANY_KEY = "UNKNOWN";
+    private static final String UNKNOWN_AUTH_TYPE = "UNKNOWN";
 
     /** Who may connect, which determines the extended key usage that their certificates need. */
     private enum CallerKind {
@@ -60,7 +60,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
             for (X509Certificate each : authorities) {
                 store.setCertificateEntry("authority-" + store.size(), each);
             }
-            return new PeerTrust(manager(store), CallerKind.CLIENTS);
+            return new PeerTrust(createTrustManager(store), CallerKind.CLIENTS);
         } catch (GeneralSecurityException | IOException impossible) {
             throw new IllegalStateException("a key store in memory", impossible);
         }
@@ -69,14 +69,14 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     /** Returns a trust manager that uses the JVM's default or configured trust store. */
     public static PeerTrust ofPlatform() {
         try {
-            return new PeerTrust(manager(null), CallerKind.CLIENTS);
+            return new PeerTrust(createTrustManager(null), CallerKind.CLIENTS);
         } catch (GeneralSecurityException unusable) {
             throw new IllegalArgumentException(
                     "the JVM's trust store cannot be used: " + unusable.getMessage(), unusable);
         }
     }
 
-    private static X509ExtendedTrustManager manager(@Nullable KeyStore store)
+    private static X509ExtendedTrustManager createTrustManager(@Nullable KeyStore store)
             throws GeneralSecurityException {
         TrustManagerFactory factory =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -111,7 +111,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         try {
             if (callerKind != CallerKind.CLIENTS) {
                 requireServerAuthUsage(chain[0]);
-                authorities.checkServerTrusted(chain, ANY_KEY);
+                authorities.checkServerTrusted(chain, UNKNOWN_AUTH_TYPE);
             } else {
                 authorities.checkClientTrusted(chain, keyType);
             }
@@ -153,11 +153,11 @@ public final class PeerTrust extends X509ExtendedTrustManager {
             throws CertificateException {
         try {
             authorities.checkServerTrusted(chain, keyType, engine);
-            if (UnderscoreHosts.includes(engine.getPeerHost())) {
+            if (UnderscoreHosts.appliesTo(engine.getPeerHost())) {
                 UnderscoreHosts.verify(engine.getPeerHost(), chain[0]);
             }
         } catch (CertificateException rejection) {
-            checkServerTrusted(chain, keyType); // Throws if the host is not the reason.
+            checkServerTrusted(chain, keyType); // Throws if the chain itself is invalid.
             throw new CertificateException(
                     "has a certificate for %s, not for %s"
                             .formatted(hosts(chain[0]), engine.getPeerHost()),
@@ -182,14 +182,14 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     private static String explanation(X509Certificate[] chain, CertificateException rejection) {
         Instant now = Instant.now();
         for (X509Certificate each : chain) {
-            Instant from = each.getNotBefore().toInstant();
-            Instant until = each.getNotAfter().toInstant();
-            if (now.isAfter(until)) {
-                return "has a certificate that expired on " + day(until);
+            Instant notBefore = each.getNotBefore().toInstant();
+            Instant notAfter = each.getNotAfter().toInstant();
+            if (now.isAfter(notAfter)) {
+                return "has a certificate that expired on " + day(notAfter);
             }
-            if (now.isBefore(from)) {
+            if (now.isBefore(notBefore)) {
                 return "has a certificate that is not valid until %s: check the clocks"
-                        .formatted(day(from));
+                        .formatted(day(notBefore));
             }
         }
         Throwable cause = rejection.getCause();
@@ -231,8 +231,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * Returns no issuers, so that the peer presents whichever certificate it has. Given a list, it
-     * would withhold a certificate from another CA, and neither side could report the real problem.
+     * Returns no issuers, so that the peer presents whichever certificate it has. Given a list of issuers, the peer would withhold a certificate from another CA, and neither side could report the real problem.
      */
     @Override
     public X509Certificate[] getAcceptedIssuers() {

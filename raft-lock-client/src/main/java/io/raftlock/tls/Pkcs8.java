@@ -69,12 +69,12 @@ final class Pkcs8 {
         byte unusedTag = der.get();
         int length = Byte.toUnsignedInt(der.get());
         if (length >= LONG_FORM_FLAG) {
-            int bytes = length - LONG_FORM_FLAG;
-            if (bytes > MAX_LENGTH_BYTES) {
+            int lengthBytes = length - LONG_FORM_FLAG;
+            if (lengthBytes > MAX_LENGTH_BYTES) {
                 throw new BufferUnderflowException();
             }
             length = 0;
-            for (int at = 0; at < bytes; at++) {
+            for (int index = 0; index < lengthBytes; index++) {
                 length = (length << Byte.SIZE) | Byte.toUnsignedInt(der.get());
             }
         }
@@ -97,10 +97,10 @@ final class Pkcs8 {
         if (length < LONG_FORM_FLAG) {
             der.write(length);
         } else {
-            int bytes = Integer.BYTES - Integer.numberOfLeadingZeros(length) / Byte.SIZE;
-            der.write(LONG_FORM_FLAG + bytes);
-            for (int at = bytes - 1; at >= 0; at--) {
-                der.write(length >> (at * Byte.SIZE));
+            int lengthBytes = Integer.BYTES - Integer.numberOfLeadingZeros(length) / Byte.SIZE;
+            der.write(LONG_FORM_FLAG + lengthBytes);
+            for (int index = lengthBytes - 1; index >= 0; index--) {
+                der.write(length >> (index * Byte.SIZE));
             }
         }
         der.writeBytes(content.toByteArray());

@@ -22,7 +22,7 @@ public final class Reloaded<T> implements Supplier<T> {
 
     private final List<Path> files;
     private final List<Supplier<?>> suppliers;
-    private final UnaryOperator<T> renew;
+    private final UnaryOperator<T> reloader;
     private Object[] loadedContents;
 
     /** The file contents that last failed to load, or null. */
@@ -45,21 +45,21 @@ public final class Reloaded<T> implements Supplier<T> {
      * Reads the files.
      *
      * @param read throws an {@link IllegalArgumentException} if they cannot be used
-     * @param renew reloads the value from changed files, given the value in use; throws as {@code
+     * @param reloader reloads the value from changed files, given the value in use; throws as {@code
      *     read} does
      */
-    public Reloaded(List<Path> files, Supplier<T> read, UnaryOperator<T> renew) {
-        this(files, List.of(), read, renew);
+    public Reloaded(List<Path> files, Supplier<T> read, UnaryOperator<T> reloader) {
+        this(files, List.of(), read, reloader);
     }
 
     private Reloaded(
             List<Path> files,
             List<Supplier<?>> suppliers,
             Supplier<T> read,
-            UnaryOperator<T> renew) {
+            UnaryOperator<T> reloader) {
         this.files = List.copyOf(files);
         this.suppliers = List.copyOf(suppliers);
-        this.renew = renew;
+        this.reloader = reloader;
         this.loadedContents = contents();
         this.value = read.get();
     }
@@ -81,13 +81,13 @@ public final class Reloaded<T> implements Supplier<T> {
         return value;
     }
 
-    /** Whether the files have changed, and have been found unusable twice in a row. */
+    /** Whether changed files have been refused: the same contents failed to load twice in a row, so the previous value is still in use. */
     public boolean isRefused() {
         return isRefused;
     }
 
     /**
-     * Reloads the value if the files have changed. Warns only when the same contents fail twice in
+     * Looks for changes in the files, and reloads the value if there are any. Warns only when the same contents fail twice in
      * a row, because the files are rarely all replaced at once. Rejected files are retried on every
      * call, since a certificate may have become valid.
      */
@@ -98,7 +98,7 @@ public final class Reloaded<T> implements Supplier<T> {
             return;
         }
         try {
-            value = renew.apply(value);
+            value = reloader.apply(value);
             loadedContents = currentContents;
             clearRejection();
             LOG.info("new connections use the changed {}", names());

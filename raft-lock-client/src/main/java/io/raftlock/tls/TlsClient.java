@@ -59,8 +59,8 @@ public final class TlsClient {
             Duration timeout) {
         SslHandler handler = context.newHandler(allocator, host, port, executor);
         handler.setHandshakeTimeoutMillis(timeout.toMillis());
-        if (UnderscoreHosts.includes(host)) {
-            // PeerTrust verifies such a host in place of the JDK.
+        if (UnderscoreHosts.appliesTo(host)) {
+            // The JDK rejects host names with an underscore, so PeerTrust verifies them instead.
             SSLParameters parameters = handler.engine().getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("");
             handler.engine().setSSLParameters(parameters);

@@ -19,7 +19,7 @@ public final class TlsFailure {
 
     private TlsFailure() {}
 
-    /** Whether the failure was caused by TLS. */
+    /** Whether TLS is the cause of the failure. */
     public static boolean isCause(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof SSLException || cause instanceof CertificateException) {
@@ -46,7 +46,7 @@ public final class TlsFailure {
     /** Returns a phrase that completes a sentence about the peer, such as "does not speak TLS". */
     public static String sentence(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            String phrase = sentenceOf(cause);
+            String phrase = phraseFor(cause);
             if (phrase != null) {
                 return phrase;
             }
@@ -54,7 +54,7 @@ public final class TlsFailure {
         return "failed in the TLS handshake: " + failure.getMessage();
     }
 
-    private static @Nullable String sentenceOf(Throwable failure) {
+    private static @Nullable String phraseFor(Throwable failure) {
         if (failure instanceof CertificateException) {
             return failure.getMessage();
         }
@@ -68,10 +68,10 @@ public final class TlsFailure {
             return "closed the connection during the TLS handshake";
         }
         Matcher alert = ALERT.matcher(String.valueOf(failure.getMessage()));
-        return failure instanceof SSLException && alert.find() ? sentenceOf(alert.group(1)) : null;
+        return failure instanceof SSLException && alert.find() ? phraseFor(alert.group(1)) : null;
     }
 
-    private static String sentenceOf(String alert) {
+    private static String phraseFor(String alert) {
         if (alert.equals("certificate_required")) {
             return "requires a certificate";
         }

@@ -9,28 +9,27 @@ import java.util.stream.Stream;
 
 /**
  * Verifies host names with an underscore, which the JDK rejects whatever the certificate says. Only
- * DNS alternative names count, and a wildcard must be the entire first label, followed by at least
- * two more.
+ * DNS alternative names count, and a wildcard must be the entire first label, followed by at least two more labels.
  */
 final class UnderscoreHosts {
     private static final int DNS_NAME = 2;
 
     private UnderscoreHosts() {}
 
-    /** Whether this class verifies the host. An IPv6 address may have an underscore in its zone. */
-    static boolean includes(@Nullable String host) {
+    /** Whether the host is a name with an underscore. IPv6 addresses are excluded, although their zone id may contain one. */
+    static boolean appliesTo(@Nullable String host) {
         return host != null && host.contains("_") && !host.contains(":");
     }
 
     static void verify(String host, X509Certificate certificate) throws CertificateException {
-        String exact = host.replaceFirst("\\.$", "");
-        String wildcard = exact.replaceFirst("^[^.]+(?=\\.[^.]+\\.[^.])", "*");
+        String exactName = host.replaceFirst("\\.$", "");
+        String wildcardName = exactName.replaceFirst("^[^.]+(?=\\.[^.]+\\.[^.])", "*");
         if (Stream.ofNullable(certificate.getSubjectAlternativeNames())
                 .flatMap(Collection::stream)
                 .filter(name -> name.get(0).equals(DNS_NAME))
                 .map(name -> String.valueOf(name.get(1)))
                 .noneMatch(
-                        name -> name.equalsIgnoreCase(exact) || name.equalsIgnoreCase(wildcard))) {
+                        name -> name.equalsIgnoreCase(exactName) || name.equalsIgnoreCase(wildcardName))) {
             throw new CertificateException("no subject alternative name matches " + host);
         }
     }

@@ -22,7 +22,7 @@ import java.util.OptionalLong;
  * accounts.updateOrThrow(connection, token, "A-7", "balance = ?", balance + amount);
  * }</pre>
  *
- * <p>Raise the fence before the first read of the row. With a guarded update alone, an earlier
+ * <p>Raise the fence, that is, store the holder's token in it, before the first read of the row. With a guarded update alone, an earlier
  * holder can still write between this holder's read and its write, and that update is lost. Use
  * {@link #raiseFence} and {@link #update} only where the row may be missing, and check their
  * result.
@@ -43,7 +43,7 @@ public final class ColumnGuard {
 
     private static final String WRONG_PARAMETER_COUNT = "07001";
 
-    private final TokenColumn tokens;
+    private final TokenColumn fenceColumn;
 
     /**
      * Creates a guard. Names are matched like unquoted names in SQL, but may be keywords such as
@@ -68,7 +68,7 @@ public final class ColumnGuard {
      * @throws IllegalArgumentException if a name is not valid, or there is no key column
      */
     public ColumnGuard(String table, List<String> keyColumns, String tokenColumn) {
-        tokens =
+        fenceColumn =
                 new TokenColumn(
                         SqlName.table(table),
                         KeyColumns.of(keyColumns),
@@ -85,7 +85,7 @@ public final class ColumnGuard {
             throws SQLException {
         RowKey row = resolve(connection, key);
         if (!raiseFenceOf(connection, token, row)) {
-            throw new NoSuchRowException(tokens.table(), row);
+            throw new NoSuchRowException(fenceColumn.table(), row);
         }
     }
 
@@ -111,7 +111,7 @@ public final class ColumnGuard {
     }
 
     private RowKey resolve(Connection connection, Object key) throws SQLException {
-        return tokens.keyColumns().resolve(connection, tokens.table(), key);
+        return fenceColumn.keyColumns().resolve(connection, fenceColumn.table(), key);
     }
 
     private boolean raiseFenceOf(Connection connection, FencingToken token, RowKey key)
@@ -135,7 +135,7 @@ public final class ColumnGuard {
     }
 
     /**
-     * Raises the fence if it is below the token, and returns whether it was. The statement matches
+     * Raises the fence if it is below the token, and returns whether the row changed. The statement matches
      * only a row that it changes, so the count is the same whether the driver reports matched or
      * changed rows.
      */
@@ -144,9 +144,9 @@ public final class ColumnGuard {
         String statement =
                 "UPDATE %1$s SET %2$s = ? WHERE %3$s AND (%2$s IS NULL OR %2$s < ?)"
                         .formatted(
-                                tokens.table().quoted(connection),
-                                tokens.column().quoted(connection),
-                                tokens.keyColumns().condition(connection));
+                                fenceColumn.table().quoted(connection),
+                                fenceColumn.column().quoted(connection),
+                                fenceColumn.keyColumns().condition(connection));
         try (PreparedStatement raise = connection.prepareStatement(statement)) {
             raise.setLong(1, token.value());
             int next = key.bind(raise, 2);
@@ -164,10 +164,10 @@ public final class ColumnGuard {
     private void requireFenceInSnapshot(Connection connection, FencingToken token, RowKey key)
             throws SQLException {
         if (!connection.getAutoCommit()
-                && !fenceEquals(tokens.readSnapshot(connection, key), token)) {
+                && !fenceEquals(fenceColumn.readSnapshot(connection, key), token)) {
             throw new SQLTransactionRollbackException(
                     "the row \"%s %s\" has changed since this transaction took its snapshot: roll back and repeat the transaction"
-                            .formatted(tokens.table(), key),
+                            .formatted(fenceColumn.table(), key),
                     SERIALIZATION_FAILURE);
         }
     }
@@ -191,7 +191,7 @@ public final class ColumnGuard {
             throws SQLException {
         RowKey row = resolve(connection, key);
         if (!updateRow(connection, token, row, assignments, values)) {
-            throw new NoSuchRowException(tokens.table(), row);
+            throw new NoSuchRowException(fenceColumn.table(), row);
         }
     }
 
@@ -237,11 +237,11 @@ public final class ColumnGuard {
             return true;
         }
         OptionalLong fence = readFenceOrThrowIfStale(connection, token, key);
-        // With useAffectedRows, MySQL does not count a row that had the same values before.
+        // With the driver option useAffectedRows, MySQL does not count an unchanged row.
         if (fence.isPresent() && !(fenceEquals(fence, token) && Dialect.isMySql(connection))) {
             throw new SQLException(
                     "the row \"%s %s\" exists, but the update skipped it: check the table's triggers and row security policies"
-                            .formatted(tokens.table(), key));
+                            .formatted(fenceColumn.table(), key));
         }
         return fence.isPresent();
     }
@@ -249,9 +249,9 @@ public final class ColumnGuard {
     /** Returns the highest token that the row has seen, if there is such a row. */
     private OptionalLong readFenceOrThrowIfStale(
             Connection connection, FencingToken token, RowKey key) throws SQLException {
-        OptionalLong highest = tokens.read(connection, key);
+        OptionalLong highest = fenceColumn.read(connection, key);
         if (highest.isPresent() && highest.getAsLong() > token.value()) {
-            throw new StaleTokenException(tokens.table() + " " + key, token, highest.getAsLong());
+            throw new StaleTokenException(fenceColumn.table() + " " + key, token, highest.getAsLong());
         }
         return highest;
     }
@@ -267,10 +267,10 @@ public final class ColumnGuard {
         String statement =
                 "UPDATE %1$s SET %2$s = ?, %3$s\nWHERE %4$s AND (%2$s IS NULL OR %2$s <= ?)"
                         .formatted(
-                                tokens.table().quoted(connection),
-                                tokens.column().quoted(connection),
+                                fenceColumn.table().quoted(connection),
+                                fenceColumn.column().quoted(connection),
                                 assignments,
-                                tokens.keyColumns().condition(connection));
+                                fenceColumn.keyColumns().condition(connection));
         try (PreparedStatement update = connection.prepareStatement(statement)) {
             int index = 1;
             update.setLong(index++, token.value());
@@ -288,7 +288,7 @@ public final class ColumnGuard {
 
     /**
      * Rejects more values than the assignments take. MariaDB's driver ignores surplus parameters,
-     * so a surplus value would become the key.
+     * so a surplus value would be bound in place of the row's key.
      */
     private static void requireNoSurplusValues(
             PreparedStatement update, int boundCount, String assignments, int values)
@@ -304,6 +304,6 @@ public final class ColumnGuard {
 
     @Override
     public String toString() {
-        return "ColumnGuard[%s.%s]".formatted(tokens.table(), tokens.column());
+        return "ColumnGuard[%s.%s]".formatted(fenceColumn.table(), fenceColumn.column());
     }
 }

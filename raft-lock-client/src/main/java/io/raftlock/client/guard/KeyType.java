@@ -56,7 +56,7 @@ record KeyType(SqlName name, Kind kind, int length) {
         };
     }
 
-    /** Converts a UUID, which drivers bind without regard to the column. Keeps other values. */
+    /** Converts a UUID to the column's type, which JDBC drivers do not do. Returns other values unchanged. */
     Object convert(Object value) {
         if (!(value instanceof UUID uuid)) {
             return value;

@@ -5,7 +5,7 @@ import io.raftlock.client.FencingToken;
 /**
  * A guard rejected a token because it has already seen a later holder of the lock: the caller has
  * lost the lock, whether it knows it or not. Nothing was written by the rejected call. Roll back
- * the transaction that it was part of; Spring does so for this exception, as it is unchecked.
+ * the transaction that the call was part of; Spring does so for this exception, as it is unchecked.
  */
 public final class StaleTokenException extends RuntimeException {
     private final String resource;

@@ -27,10 +27,10 @@ import java.util.Objects;
  * }
  * }</pre>
  *
- * <p>Call {@code check} first in the transaction, so that it reads what earlier holders have
+ * <p>Call {@code check} first in the transaction, so that the transaction reads what earlier holders have
  * committed. In MySQL and MariaDB, any read before the check fixes a snapshot that may miss their
  * writes. Until the transaction ends, checks of the same lock wait, so no write of an earlier
- * holder can come after that of a later one. Tokens may be equal: a holder may write often.
+ * holder can come after that of a later one. The same token is accepted repeatedly, so a holder may run many transactions.
  *
  * <p>The guard is safe at every isolation level. Above READ COMMITTED, a check that had to wait may
  * end with the database's serialization failure, as any write may: retry the transaction.
@@ -44,7 +44,7 @@ public final class TableGuard {
     /** The SQLSTATE that tells the caller to retry the transaction. */
     private static final String SERIALIZATION_FAILURE = "40001";
 
-    private final TokenColumn tokens;
+    private final TokenColumn tokenColumn;
 
     /** Uses the table {@code raft_lock_guard}. */
     public TableGuard() {
@@ -59,7 +59,7 @@ public final class TableGuard {
      * @throws IllegalArgumentException if the name is not valid
      */
     public TableGuard(String table) {
-        tokens =
+        tokenColumn =
                 new TokenColumn(
                         SqlName.table(table),
                         KeyColumns.of(List.of("lock_name")),
@@ -68,12 +68,12 @@ public final class TableGuard {
 
     /**
      * Creates the table if it is missing; several applications may do so at once. In PostgreSQL
-     * this is part of the transaction, if there is one; the other databases commit.
+     * this is part of the transaction, if there is one; the other databases commit the transaction implicitly.
      */
     public void createTable(Connection connection) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         try (Statement statement = connection.createStatement()) {
-            statement.execute(dialect.create(tokens.table().quoted(connection)));
+            statement.execute(dialect.create(tokenColumn.table().quoted(connection)));
         }
     }
 
@@ -121,7 +121,7 @@ public final class TableGuard {
         Dialect dialect = Dialect.of(connection);
         Object key = dialect.key(name);
         if (!raise(connection, dialect, key, token)) {
-            long highest = tokens.read(connection, RowKey.of(List.of(key))).orElseThrow();
+            long highest = tokenColumn.read(connection, RowKey.of(List.of(key))).orElseThrow();
             if (highest > token.value()) {
                 throw new StaleTokenException(name, token, highest);
             }
@@ -152,7 +152,7 @@ public final class TableGuard {
 
     private boolean execute(Connection connection, Dialect dialect, Object key, FencingToken token)
             throws SQLException {
-        String statement = dialect.raise(tokens.table().quoted(connection));
+        String statement = dialect.raise(tokenColumn.table().quoted(connection));
         try (PreparedStatement raise = connection.prepareStatement(statement)) {
             raise.setObject(1, key);
             raise.setLong(2, token.value());
@@ -163,6 +163,6 @@ public final class TableGuard {
 
     @Override
     public String toString() {
-        return "TableGuard[" + tokens.table() + "]";
+        return "TableGuard[" + tokenColumn.table() + "]";
     }
 }

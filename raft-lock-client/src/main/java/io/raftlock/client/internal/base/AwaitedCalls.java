@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The calls whose callers are waiting. They are tracked apart from the rest of the client's state,
- * which an internal error may corrupt, so that they can still be failed. Every call is registered
- * here, so a linked list is used to avoid hashing. For use by any thread: the links are guarded by
+ * The pending API calls of a client. An internal error may corrupt the rest of the client's state, so the calls are tracked separately here, where they can still be found and failed. Every call is registered, so a linked list is used to avoid the cost of hashing. For use by any thread: the links are guarded by
  * {@code this}.
  */
 final class AwaitedCalls {
@@ -35,8 +33,8 @@ final class AwaitedCalls {
         void fail(Throwable cause) {
             onFailure.accept(cause);
             if (contains(this)) {
-                // The promise was already settled, but the failure kept its caller from being
-                // woken.
+// The promise was already completed, but the internal error struck before its
+// caller was woken.
                 promise.wakeAgain();
                 remove();
             }

@@ -6,24 +6,19 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Runs waiting callbacks one after the other until there are none left. Other threads may check its
- * state, one at a time.
- */
+/** A worker of {@link CallbackThreads} that runs queued callbacks until the queue is empty. Other threads may call {@link #check}, but not concurrently. */
 final class CallbackRunner implements Runnable {
-    /**
-     * Starting another thread costs more than waiting for a callback that ends sooner than this.
-     */
-    private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** The time after which a callback counts as long-running. Waiting for a shorter callback is cheaper than starting another thread. */
+    private static final long LONG_RUNNING_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Queue<Runnable> queue;
-    private final Set<CallbackRunner> servingRunners;
-    private final Runnable onEnd;
+    private final Set<CallbackRunner> activeRunners;
+    private final Runnable onExit;
     private volatile @Nullable Thread thread;
     private volatile @Nullable Runnable currentCallback;
 
-    /** Whether a check found this runner blocked, and removed it from the serving runners. */
-    private volatile boolean isSuspended;
+    /** Whether a check found this runner blocked, and removed it from {@link #activeRunners}. */
+    private volatile boolean wasFoundBlocked;
 
     /** The callback that was running at the last check. */
     private @Nullable Runnable observedCallback;
@@ -32,20 +27,23 @@ final class CallbackRunner implements Runnable {
 
     /** What the runner is doing. */
     enum State {
-        /** It will take the next callback soon. */
-        SERVING,
-        /** Its callback is blocked, possibly on a callback that is queued behind it. */
+        /** The runner will take the next callback soon. */
+        PROGRESSING,
+        /** The current callback is blocked, and may be waiting for one that is still queued. */
         BLOCKED,
+/** The current callback is long-running, but not blocked. */
         COMPUTING
     }
 
     /**
-     * @param servingRunners contains this runner until it ends, except while it is blocked
+     * Creates a runner.
+ *
+ * @param activeRunners the shared set of runners that have neither exited nor been found blocked
      */
-    CallbackRunner(Queue<Runnable> queue, Set<CallbackRunner> servingRunners, Runnable onEnd) {
+    CallbackRunner(Queue<Runnable> queue, Set<CallbackRunner> activeRunners, Runnable onExit) {
         this.queue = queue;
-        this.servingRunners = servingRunners;
-        this.onEnd = onEnd;
+        this.activeRunners = activeRunners;
+        this.onExit = onExit;
     }
 
     @Override
@@ -57,15 +55,15 @@ final class CallbackRunner implements Runnable {
                 next.run();
                 // An interrupt was meant for this callback, not for the next one.
                 boolean unused = Thread.interrupted();
-                if (isSuspended) {
-                    isSuspended = false;
-                    servingRunners.add(this);
+                if (wasFoundBlocked) {
+                    wasFoundBlocked = false;
+                    activeRunners.add(this);
                 }
             }
         } finally {
             currentCallback = null;
-            servingRunners.remove(this);
-            onEnd.run();
+            activeRunners.remove(this);
+            onExit.run();
         }
     }
 
@@ -81,23 +79,23 @@ final class CallbackRunner implements Runnable {
         };
     }
 
-    /** Returns this runner's state, and removes it from the serving runners if it is blocked. */
+    /** Returns this runner's state, and removes a blocked runner from {@link #activeRunners}. */
     State check(long nowNanos) {
         Runnable callback = currentCallback;
         if (callback == null) {
-            return State.SERVING;
+            return State.PROGRESSING;
         }
         if (callback != observedCallback) {
             observedCallback = callback;
             observedSinceNanos = nowNanos;
         }
-        boolean isLongRunning = nowNanos - observedSinceNanos >= SHORT_NANOS;
+        boolean isLongRunning = nowNanos - observedSinceNanos >= LONG_RUNNING_NANOS;
         if (isWaiting() || (isLongRunning && isInSystemCall())) {
-            servingRunners.remove(this);
-            isSuspended = true;
+            activeRunners.remove(this);
+            wasFoundBlocked = true;
             return State.BLOCKED;
         }
-        return isLongRunning ? State.COMPUTING : State.SERVING;
+        return isLongRunning ? State.COMPUTING : State.PROGRESSING;
     }
 
     /**

@@ -18,22 +18,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * Runs callbacks on one thread while they are short, since waking another thread costs more than
- * running them. Starts more threads as soon as a callback blocks, because it may be waiting for one
- * that is queued behind it. So there are as many threads as blocked callbacks, limited only by the
- * system. For use by any thread.
+ * An executor for callbacks that adds threads on demand. Short callbacks share one thread, since waking another would cost more than running them. More threads start as soon as a callback blocks, because that callback may be waiting for one that is still queued. Each blocked callback thus has its own thread, and only the operating system limits their number. For use by any thread.
  */
 public final class CallbackThreads implements Executor {
     private static final ClientLog LOG = new ClientLog(CallbackThreads.class);
     private static final long IDLE_SECONDS = 10;
 
     /** Interval between two checks for blocked runners, while callbacks wait. */
-    private static final long CHECK_MILLIS = 2;
+    private static final long CHECK_INTERVAL_MILLIS = 2;
 
     private static final long THREAD_START_RETRY_MILLIS = 100;
 
     /** The limit on runners for CPU-bound callbacks, which more threads would not speed up. */
-    private static final int MAX_COMPUTING = 1_000;
+    private static final int MAX_COMPUTING_RUNNERS = 1_000;
 
     /** A dedicated timer thread, because user code can run on the JDK's shared one and block it. */
     private final ScheduledThreadPoolExecutor timer;
@@ -43,7 +40,7 @@ public final class CallbackThreads implements Executor {
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
 
     /** Runners that will take the next callbacks: all except those found blocked. */
-    private final Set<CallbackRunner> servingRunners = ConcurrentHashMap.newKeySet();
+    private final Set<CallbackRunner> activeRunners = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
     private final AtomicBoolean isImmediateCheckScheduled = new AtomicBoolean();
@@ -61,7 +58,9 @@ public final class CallbackThreads implements Executor {
     }
 
     /**
-     * @param fallback runs a task for which no thread can be started, and returns whether it
+     * Creates an executor with a fallback.
+ *
+ * @param fallback runs a task for which no thread can be started, and returns whether it
      *     accepted the task
      */
     CallbackThreads(ThreadFactory factory, Predicate<Runnable> fallback) {
@@ -83,36 +82,33 @@ public final class CallbackThreads implements Executor {
     @Override
     public void execute(Runnable task) {
         queue.add(task);
-        serveWaiting();
+        startRunnerOrScheduleCheck();
     }
 
-    /**
-     * Queues all tasks before it wakes a runner, which would otherwise find the queue empty between
-     * two of them.
-     */
+    /** Runs a batch of tasks. All are queued before a runner starts, so that the runner does not find the queue empty in the middle of the batch. */
     void executeAll(List<? extends Runnable> tasks) {
         queue.addAll(tasks);
-        serveWaiting();
+        startRunnerOrScheduleCheck();
         if (tasks.size() > 1) {
             // The first task may block, and there may be no later task to trigger a check.
-            scheduleCheck(isCheckScheduled, CHECK_MILLIS);
+            scheduleCheck(isCheckScheduled, CHECK_INTERVAL_MILLIS);
         }
     }
 
-    private void serveWaiting() {
+    private void startRunnerOrScheduleCheck() {
         CallbackRunner runner = newestRunner;
-        if (servingRunners.isEmpty() && !isOutOfThreads) {
+        if (activeRunners.isEmpty() && !isOutOfThreads) {
             boolean unused = startRunner();
         } else if (runner != null && runner.isWaiting()) {
             scheduleCheck(isImmediateCheckScheduled, 0);
         } else {
-            scheduleCheck(isCheckScheduled, CHECK_MILLIS);
+            scheduleCheck(isCheckScheduled, CHECK_INTERVAL_MILLIS);
         }
     }
 
     private boolean startRunner() {
-        CallbackRunner runner = new CallbackRunner(queue, servingRunners, this::resume);
-        servingRunners.add(runner);
+        CallbackRunner runner = new CallbackRunner(queue, activeRunners, this::resume);
+        activeRunners.add(runner);
         newestRunner = runner;
         try {
             pool.execute(runner);
@@ -122,7 +118,7 @@ public final class CallbackThreads implements Executor {
                 return true;
             }
             isOutOfThreads = true;
-            servingRunners.remove(runner);
+            activeRunners.remove(runner);
             if (hasWarned.compareAndSet(false, true)) {
                 LOG.warn(
                         "{} callbacks are blocked and no more threads can be started: other callbacks wait until one of them ends",
@@ -153,39 +149,35 @@ public final class CallbackThreads implements Executor {
     }
 
     /**
-     * Starts more runners if none will take the next callback soon: twice as many as were found
-     * blocked in this check, so that hundreds of blocking callbacks all start within a few checks.
+     * Starts more runners if none will take the next callback soon. If all runners are blocked, starts two for each one that this check found blocked, so that hundreds of blocking callbacks all start within a few checks.
      */
     private void checkRunners() {
         int blockedCount = 0;
         int computingCount = 0;
         long now = System.nanoTime();
-        for (CallbackRunner runner : servingRunners) {
+        for (CallbackRunner runner : activeRunners) {
             switch (runner.check(now)) {
                 case BLOCKED -> blockedCount++;
                 case COMPUTING -> computingCount++;
-                case SERVING -> {}
+                case PROGRESSING -> {}
             }
         }
         int runnersToStart = 0;
-        if (servingRunners.isEmpty()) {
+        if (activeRunners.isEmpty()) {
             runnersToStart = Math.min(Math.max(1, 2 * blockedCount), queue.size());
-        } else if (computingCount == servingRunners.size() && computingCount < MAX_COMPUTING) {
+        } else if (computingCount == activeRunners.size() && computingCount < MAX_COMPUTING_RUNNERS) {
             runnersToStart = 1;
         }
         isOutOfThreads = false;
         while (runnersToStart > 0 && startRunner()) {
             runnersToStart--;
         }
-        scheduleCheck(isCheckScheduled, CHECK_MILLIS);
+        scheduleCheck(isCheckScheduled, CHECK_INTERVAL_MILLIS);
     }
 
-    /**
-     * Runs callbacks that were stranded for lack of memory or threads, or because they arrived
-     * between a runner's last poll of the queue and its exit.
-     */
+    /** Starts a runner if callbacks are queued and no runner is active. This happens if memory or threads ran out, or if a callback arrived between a runner's last poll and its exit. */
     void resume() {
-        if (!queue.isEmpty() && servingRunners.isEmpty()) {
+        if (!queue.isEmpty() && activeRunners.isEmpty()) {
             boolean unused = startRunner();
         }
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs user code, never on the loop, and logs what it throws. For use by any thread.
+ * Runs user code, never on the event loop, and logs any exception that the code throws. For use by any thread.
  *
  * <p>Without an executor from the user, callbacks run on daemon threads: as many as needed so that
  * blocked callbacks do not delay the others. Session listeners and election observers have a
@@ -43,22 +43,22 @@ public final class Callbacks {
     public void run(Runnable userCode) {
         GuardedCallback callback = new GuardedCallback(userCode, callbackThreads);
         if (loop.inLoop()) {
-            handOverLater(callback);
+            addToBatch(callback);
         } else {
-            handOver(callback);
+            dispatch(callback);
         }
     }
 
     /** Runs a listener of the session or of an election, ahead of other callbacks. */
     public void runEvent(Runnable userCode) {
-        handOver(new GuardedCallback(userCode, eventThreads));
+        dispatch(new GuardedCallback(userCode, eventThreads));
     }
 
     /**
      * Defers dispatch until the loop has read all input. Responses arrive in batches, and
      * dispatching their callbacks one by one would wake a thread for each.
      */
-    private void handOverLater(GuardedCallback callback) {
+    private void addToBatch(GuardedCallback callback) {
         batch.add(callback);
         if (batch.size() == 1) {
             try {
@@ -69,10 +69,7 @@ public final class Callbacks {
         }
     }
 
-    /**
-     * Dispatches the callbacks that the loop has collected. Can be retried if it throws. Loop
-     * thread.
-     */
+    /** Hands the batch of callbacks gathered by {@link #addToBatch} over to their executor. Must be called on the loop, and can be retried if it throws. */
     public void handOverGathered() {
         if (batch.isEmpty()) {
             return;
@@ -80,33 +77,33 @@ public final class Callbacks {
         if (userExecutor == null) {
             callbackThreads.executeAll(batch);
         } else {
-            batch.forEach(this::handOver);
+            batch.forEach(this::dispatch);
         }
         batch = new ArrayList<>();
     }
 
-    /** Runs callbacks that were stranded for lack of memory or threads. */
+    /** Runs callbacks that are still queued because memory or threads ran out. */
     public void resume() {
         eventThreads.resume();
         callbackThreads.resume();
     }
 
-    private void handOver(GuardedCallback callback) {
+    private void dispatch(GuardedCallback callback) {
         if (userExecutor != null && ClientThreads.isCurrent()) {
             // The executor is application code too, and may block when it is full.
-            callback.threads.execute(() -> submit(callback));
+            callback.clientExecutor.execute(() -> submit(callback));
         } else {
             submit(callback);
         }
     }
 
     private void submit(GuardedCallback callback) {
-        Executor executor = userExecutor == null ? callback.threads : userExecutor;
+        Executor executor = userExecutor == null ? callback.clientExecutor : userExecutor;
         try {
             executor.execute(callback);
             if (executor instanceof ExecutorService service && service.isShutdown()) {
                 // Some executors silently drop tasks after their shutdown.
-                callback.threads.execute(callback);
+                callback.clientExecutor.execute(callback);
             }
         } catch (RuntimeException | Error rejection) {
             // The user's executor is full, shut down, or has no thread: futures must still
@@ -114,33 +111,30 @@ public final class Callbacks {
             LOG.debug(
                     "the callback executor refused a task, which now runs on a thread of the client",
                     rejection);
-            callback.threads.execute(callback);
+            callback.clientExecutor.execute(callback);
         }
     }
 
     /**
-     * A callback that runs at most once, and never on the loop, on which all holds depend. Both
-     * properties must be enforced here: an executor may throw, for example for lack of a thread,
-     * and still run the task, and some executors run tasks on the calling thread when they are
-     * saturated.
+     * A callback that runs at most once, and never on the event loop, where blocking would endanger every held lock. The user's executor guarantees neither property: it may throw (for example, for lack of a thread) and still run the task, or run the task on the calling thread when saturated.
      */
     private final class GuardedCallback implements Runnable {
         private final Runnable userCode;
 
         /** The threads that run the callback if the user's executor does not. */
-        private final CallbackThreads threads;
+        private final CallbackThreads clientExecutor;
 
         private final AtomicBoolean started = new AtomicBoolean();
 
-        GuardedCallback(Runnable userCode, CallbackThreads threads) {
-            this.threads = threads;
+        GuardedCallback(Runnable userCode, CallbackThreads clientExecutor) {
+            this.clientExecutor = clientExecutor;
             this.userCode = userCode;
         }
 
         @Override
         public void run() {
             if (loop.inLoop()) {
-                threads.execute(this);
+                clientExecutor.execute(this);
                 return;
             }
             if (!started.compareAndSet(false, true)) {

@@ -6,7 +6,7 @@ import org.slf4j.LoggerFactory;
 
 /** A logger whose appenders cannot block the client's threads. For use by any thread. */
 public final class ClientLog {
-    private static final Diagnostics LINES = new Diagnostics("raft-lock-log", 10_000);
+    private static final Diagnostics LOG_QUEUE = new Diagnostics("raft-lock-log", 10_000);
 
     private final Logger logger;
 
@@ -28,11 +28,11 @@ public final class ClientLog {
         write(() -> logger.warn(format, arguments));
     }
 
-    private void write(Runnable line) {
-        LINES.run(
+    private void write(Runnable logCall) {
+        LOG_QUEUE.run(
                 () -> {
-                    line.run();
-                    long dropped = LINES.takeDropped();
+                    logCall.run();
+                    long dropped = LOG_QUEUE.takeDropped();
                     if (dropped > 0) {
                         logger.warn(
                                 "the client dropped {} log lines, because logging was blocked",
@@ -43,6 +43,6 @@ public final class ClientLog {
 
     /** Waits up to the given time for the queued lines to be written. */
     public static void flush(long nanos) {
-        LINES.flush(nanos);
+        LOG_QUEUE.flush(nanos);
     }
 }

@@ -5,13 +5,12 @@ import java.security.PrivilegedAction;
 
 /**
  * Creates the client's threads, all of them daemons. A thread may outlive the code that first
- * needed it, such as a request or an application that a server unloads. It therefore keeps no
- * reference to that code: no thread-locals, class loader, protection domains or thread group.
+ * needed it, such as a request or an application that a server unloads. The thread therefore inherits nothing from that code: no thread-locals, class loader, protection domains or thread group.
  */
 public final class ClientThreads {
     private ClientThreads() {}
 
-    /** Marks the threads that the client has created. */
+    /** Marks the client's own threads, as opposed to the application's. */
     public interface Own {}
 
     private static final class Daemon extends Thread implements Own {
@@ -24,7 +23,7 @@ public final class ClientThreads {
         return isolated(() -> new Daemon(name, task));
     }
 
-    /** Whether the caller is a thread of the client, which the application must not block. */
+    /** Whether the current thread is one of the client's own, which the application must not block. */
     public static boolean isCurrent() {
         return Thread.currentThread() instanceof Own;
     }

@@ -7,8 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Calls the application's log or meters on behalf of the client's threads, which must not wait for
- * them. Calls that find the queue full are dropped. For use by any thread.
+ * Runs logging and metrics calls on a background thread, so that a slow appender or meter cannot block the client's threads. Calls that find the queue full are dropped. For use by any thread.
  */
 public final class Diagnostics {
     private static final long IDLE_MILLIS = 500;
@@ -25,7 +24,7 @@ public final class Diagnostics {
                         TimeUnit.MILLISECONDS,
                         new LinkedBlockingQueue<>(capacity),
                         task -> ClientThreads.daemon(threadName, task),
-                        (task, full) -> droppedCount.incrementAndGet());
+                        (task, saturatedPool) -> droppedCount.incrementAndGet());
         executor.allowCoreThreadTimeOut(true);
     }
 

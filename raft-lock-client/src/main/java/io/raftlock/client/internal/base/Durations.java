@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 public final class Durations {
     private static final Duration LONGEST_HOLD = Duration.ofMillis(ProtocolLimits.MAX_HOLD_MILLIS);
 
-    /** Longer waits are capped at this, so that deadlines can be compared by subtraction. */
+    /** The cap on waits, so that subtracting one deadline from another cannot overflow. */
     private static final long LONGEST_WAIT_NANOS = Long.MAX_VALUE / 2;
 
     private Durations() {}
@@ -44,7 +44,7 @@ public final class Durations {
     /**
      * Converts a hold time to milliseconds, rounding up.
      *
-     * @param name names the time in the exception
+     * @param name the duration's name in the exception message
      * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
      */
     public static long holdMillis(String name, Duration duration) {

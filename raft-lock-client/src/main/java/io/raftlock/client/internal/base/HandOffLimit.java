@@ -7,8 +7,7 @@ import java.util.Objects;
  * How often, and for how long, a client passes a cached lock among its own callers while another
  * client waits for it.
  *
- * @param maxTurns the maximum number of hand-offs, or 0 if callers do not queue in the client at
- *     all
+ * @param maxTurns the maximum number of hand-offs, or 0 to disable them, so that all callers wait in the cluster's queue
  */
 public record HandOffLimit(int maxTurns, Duration maxTime) {
     public static final HandOffLimit NONE = new HandOffLimit(0, Duration.ZERO);
@@ -31,7 +30,7 @@ public record HandOffLimit(int maxTurns, Duration maxTime) {
     }
 
     /**
-     * Whether another hand-off is allowed, given the turns and the time since another client began
+     * Whether another hand-off is allowed, given the number of hand-offs ({@code turns}) and the time elapsed since another client began
      * to wait.
      */
     public boolean allows(int turns, long waitedNanos) {
@@ -39,7 +38,7 @@ public record HandOffLimit(int maxTurns, Duration maxTime) {
     }
 
     /**
-     * Checks that locks with this limit are cached.
+     * Checks that caching, which hand-offs require, is enabled if hand-offs are.
      *
      * @throws IllegalArgumentException if hand-offs are enabled and the cache time is zero
      */

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Identifies a lock that a thread can hold, by its name and mode. The read lock and the write lock
  * of a name have different keys, so that a thread can hold both.
  *
- * @param others the names of the other locks in a lock set
+ * @param others the remaining names of a lock set (several locks acquired together), or empty for a single lock
  */
 public record LockKey(LockName name, LockMode mode, List<LockName> others) {
     public LockKey(LockName name, LockMode mode) {
@@ -42,11 +42,12 @@ public record LockKey(LockName name, LockMode mode, List<LockName> others) {
         return mode.equals(LockMode.MUTEX) && others.isEmpty();
     }
 
+/** Whether this key identifies a lock set. */
     public boolean isSet() {
         return !others.isEmpty();
     }
 
-    /** Returns the write lock for a read lock and the reverse, or else this lock. */
+    /** Returns the key of the other half of a read-write lock, or this key for any other kind. */
     public LockKey counterpart() {
         if (mode.kind() != LockMode.Kind.READ_WRITE) {
             return this;
@@ -58,7 +59,7 @@ public record LockKey(LockName name, LockMode mode, List<LockName> others) {
         return Stream.concat(Stream.of(name), others.stream()).toList();
     }
 
-    /** Returns the names as users see them. */
+    /** Joins the names with commas, for display. */
     public static String labelOf(LockName name, List<LockName> others) {
         return others.isEmpty()
                 ? name.value()

@@ -8,11 +8,11 @@ import java.util.concurrent.locks.LockSupport;
  */
 public interface Loop {
 
-    /** Returns the time of the monotonic clock. Any thread. */
+    /** Returns the time of the monotonic clock. Thread-safe. */
     long nanoTime();
 
     /**
-     * Runs the task on the loop, after all earlier ones. Any thread.
+     * Runs the task on the loop, after all earlier ones. Thread-safe.
      *
      * @throws java.util.concurrent.RejectedExecutionException after {@link #shutDown}
      */
@@ -21,10 +21,10 @@ public interface Loop {
     /** Runs the task on the loop after the delay. Loop thread only. */
     Timer schedule(Runnable task, long delayNanos);
 
-    /** Whether the caller is on the loop, where nothing may block. Any thread. */
+    /** Whether the caller is on the loop, where nothing may block. Thread-safe. */
     boolean inLoop();
 
-    /** Runs the tasks submitted so far, then ends. Any thread. */
+    /** Runs the tasks submitted so far, then stops the loop. Thread-safe. */
     void shutDown();
 
     /**
@@ -41,12 +41,12 @@ public interface Loop {
         }
     }
 
-    /** Ends the thread's current or next {@link #park}. Any thread. */
+    /** Ends the thread's current or next {@link #park}. Thread-safe. */
     default void unpark(Thread thread) {
         LockSupport.unpark(thread);
     }
 
-    /** Runs a task that may block on a new thread. Any thread. */
+    /** Starts a new thread for a task that may block. Thread-safe. */
     default void startThread(String name, Runnable task) {
         ClientThreads.daemon(name, task).start();
     }
@@ -66,15 +66,14 @@ public interface Loop {
     }
 
     /**
-     * Registers a periodic check with a {@link LossWatcher}, until {@link #unwatch}. Any thread.
+     * Registers a periodic check with a {@link LossWatcher}, until {@link #unwatch}. Thread-safe.
      */
     default void watch(LossWatcher.Watch watch) {}
 
     default void unwatch(LossWatcher.Watch watch) {}
 
     /**
-     * Replaces the loop's thread if it has died. Its tasks and timers are lost. Called from a
-     * watch.
+     * Replaces the loop's thread if it has died. The dead thread's tasks and timers are lost. Called from a {@link LossWatcher.Watch}.
      *
      * @param onDeath runs before any task can reach the new thread
      */
@@ -84,7 +83,7 @@ public interface Loop {
     interface Timer {
         Timer NONE = () -> {};
 
-        /** Loop thread only; does nothing if the task has run. */
+        /** Cancels the task, unless it has already run. Loop thread only. */
         void cancel();
     }
 }

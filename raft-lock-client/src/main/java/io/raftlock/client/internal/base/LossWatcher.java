@@ -11,8 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A thread that notices lost holds when an event loop is stuck or dead. It runs while there is
- * anything to watch, never logs, and allocates nothing itself, so that it also works on a full
+ * A watchdog thread that runs periodic checks, called {@linkplain Watch watches}, so that lost locks are noticed even if an event loop is stuck or dead. The thread runs while any watch is registered, never logs, and allocates nothing itself, so that it also works on a full
  * heap. For use by any thread.
  */
 public final class LossWatcher {
@@ -33,8 +32,7 @@ public final class LossWatcher {
     /** A periodic check. */
     public interface Watch {
         /**
-         * Runs the check, and returns the maximum delay until the next one, in nanoseconds. It is
-         * retried if it throws.
+         * Runs the check, and returns the maximum delay until the next one, in nanoseconds. A check that throws is retried.
          */
         long check();
 
@@ -75,11 +73,11 @@ public final class LossWatcher {
         thread = watcher;
         watcher.start();
         if (this == SHARED) {
-            startSpare();
+            startSpareThread();
         }
     }
 
-    private void startSpare() {
+    private void startSpareThread() {
         ThreadPoolExecutor executor =
                 new ThreadPoolExecutor(
                         1,

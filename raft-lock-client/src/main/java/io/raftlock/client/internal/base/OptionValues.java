@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/** The values of a set of acquire options. They are only changed in {@link #with}, on a copy. */
+/** The values of a set of acquire options. Effectively immutable: fields are only assigned on a new instance, such as the copy that {@link #with} makes. */
 public final class OptionValues implements Cloneable {
     /** The minimum hold time, or 0. */
     public long minHoldMillis;
@@ -20,13 +20,13 @@ public final class OptionValues implements Cloneable {
 
     public String metadata = "";
 
-    /** Additional terms to send with the acquire. */
+    /** Further numeric options to send with the acquire. */
     public ExtraTerms extras = ExtraTerms.NONE;
 
     /** Receives the position in the queue. */
     public @Nullable IntConsumer onProgress;
 
-    /** The owner number for an explicit owner name, or 0 if no name is set. */
+    /** The number derived from the name passed to {@code AcquireOptions.owner}, or 0 if no name is set. */
     public long owner;
 
     /** The cache time, or null for the client's default. */
@@ -35,19 +35,16 @@ public final class OptionValues implements Cloneable {
     /** The hand-off limit, or null for the client's default. */
     public @Nullable HandOffLimit handOff;
 
-    /**
-     * Whether the wait is expected to last indefinitely, so that it is neither measured nor logged
-     * as a long wait.
-     */
+    /** Whether the acquire is <em>patient</em>: expected to wait indefinitely, as an election candidate does. Such a wait is neither measured nor logged as a long wait. */
     public boolean isPatient;
 
     /** Whether the release is asynchronous, or null for the client's default. */
     public @Nullable Boolean asyncRelease;
 
-    /** Whether taking up a detached hold discards that hold's minimum hold time. */
+    /** Whether {@code RaftLockClient.takeUp} discards the minimum hold time of the detached hold that it claims. */
     public boolean replacesMinHold;
 
-    /** Whether a timed acquire throws if its time runs out and the lock is not known to be held. */
+    /** Whether an acquire that times out throws, unless another owner is known to hold the lock. */
     public boolean failsIfUnavailable;
 
     /** Returns a changed copy. */
@@ -73,8 +70,7 @@ public final class OptionValues implements Cloneable {
     }
 
     /**
-     * Whether these options allow caching, which hides from the cluster when each hold begins and
-     * ends.
+     * Whether these options allow the client to cache the lock. The cluster does not see when each hold of a cached lock begins and ends.
      */
     public boolean isCacheable() {
         return minHoldMillis == 0

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  *
  * <p>A failure ends the current {@link Generation} without allocating anything. The restart needs
  * memory, so it is tried again until it succeeds. No other task runs before the restart, and each
- * attempt fails the open calls, so that none waits for a client that cannot restart.
+ * attempt fails the pending calls, so that no caller waits for a client that cannot restart.
  */
 public final class SupervisedLoop implements Loop {
     private static final ClientLog LOG = new ClientLog(SupervisedLoop.class);
@@ -25,18 +25,18 @@ public final class SupervisedLoop implements Loop {
 
     private final Loop loop;
     private final Throwable threadDeath = new ThreadDied();
-    private final Runnable onThreadDeath = this::threadHasDied;
+    private final Runnable onThreadDeath = this::recordThreadDeath;
     private final Runnable restartTask = this::restartIfFailed;
-    private final LossWatcher.Watch healthCheck = this::check;
+    private final LossWatcher.Watch healthCheck = this::checkHealth;
     private final AwaitedCalls awaitedCalls = new AwaitedCalls();
-    private volatile Generation current = new Generation();
+    private volatile Generation currentGeneration = new Generation();
     private volatile Runnable restart = () -> {};
     private volatile boolean isShutDown;
 
-    /** Owned by the loop. */
+    /** Keeps repeated restart failures from being logged again. Owned by the loop. */
     private boolean lastRestartFailed;
 
-    /** The client's life between two failures. Its timers, connections and leases end with it. */
+    /** The period from a start or restart of the client to its next internal failure. Timers, connections and leases end with the generation in which they were created. */
     public final class Generation {
         private volatile @Nullable Throwable failure;
 
@@ -66,7 +66,7 @@ public final class SupervisedLoop implements Loop {
             try {
                 loop.execute(restartTask);
             } catch (Throwable notPosted) {
-                // The next check tries again, unless the client is closed.
+                // The next health check tries again, unless the client is closed.
             }
         }
 
@@ -77,7 +77,7 @@ public final class SupervisedLoop implements Loop {
         }
     }
 
-    /** Created in advance, and without a stack trace that would refer to the client's creator. */
+    /** Reports that the loop's thread has died. Preallocated, and has no stack trace, which would retain the classes of the code that created the client. */
     private static final class ThreadDied extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -105,13 +105,13 @@ public final class SupervisedLoop implements Loop {
     }
 
     public Generation generation() {
-        return current;
+        return currentGeneration;
     }
 
     /**
-     * Runs the first step of a call on the loop, unless the call is settled by then.
+     * Runs the first step of a call on the loop, unless the call has completed or been abandoned by then.
      *
-     * @param onFailure settles the promise if the client restarts first
+     * @param onFailure fails the promise if the client restarts first
      * @throws RejectedExecutionException after {@link #shutDown}
      */
     public void submit(CallPromise<?> promise, Consumer<Throwable> onFailure, Runnable step) {
@@ -121,7 +121,7 @@ public final class SupervisedLoop implements Loop {
                     () -> {
                         restartIfFailed();
                         if (!promise.isSettled()) {
-                            current.run(step);
+                            currentGeneration.run(step);
                         }
                     });
         } catch (RejectedExecutionException closed) {
@@ -136,30 +136,30 @@ public final class SupervisedLoop implements Loop {
         loop.execute(
                 () -> {
                     restartIfFailed();
-                    current.run(task);
+                    currentGeneration.run(task);
                 });
     }
 
     @Override
     public Timer schedule(Runnable task, long delayNanos) {
-        Generation generation = current;
+        Generation generation = currentGeneration;
         return loop.schedule(() -> generation.run(task), delayNanos);
     }
 
-    private void threadHasDied() {
-        current.end(threadDeath);
+    private void recordThreadDeath() {
+        currentGeneration.end(threadDeath);
     }
 
-    private long check() {
+    private long checkHealth() {
         loop.replaceDeadThread(onThreadDeath);
-        if (current.hasFailed() && !isShutDown) {
+        if (currentGeneration.hasFailed() && !isShutDown) {
             loop.execute(restartTask);
         }
         return Long.MAX_VALUE;
     }
 
     private void restartIfFailed() {
-        Throwable cause = current.failure;
+        Throwable cause = currentGeneration.failure;
         if (cause == null) {
             return;
         }
@@ -167,12 +167,12 @@ public final class SupervisedLoop implements Loop {
             byte[] unused = new byte[HEADROOM_BYTES];
             // Calls from now on, such as those of woken callers, belong to the next generation.
             List<AwaitedCalls.Entry> calls = awaitedCalls.all();
-            current = new Generation();
+            currentGeneration = new Generation();
             Throwable restartFailure = tryRestart(cause);
             calls.forEach(call -> call.fail(cause));
-            report(cause, restartFailure);
+            logRestartResult(cause, restartFailure);
         } catch (Throwable secondFailure) {
-            current.end(cause);
+            currentGeneration.end(cause);
         }
     }
 
@@ -182,12 +182,12 @@ public final class SupervisedLoop implements Loop {
             restart.run();
             return null;
         } catch (Throwable restartFailure) {
-            current.end(cause);
+            currentGeneration.end(cause);
             return restartFailure;
         }
     }
 
-    private void report(Throwable cause, @Nullable Throwable restartFailure) {
+    private void logRestartResult(Throwable cause, @Nullable Throwable restartFailure) {
         if (isShutDown && cause instanceof RejectedExecutionException) {
             return;
         }

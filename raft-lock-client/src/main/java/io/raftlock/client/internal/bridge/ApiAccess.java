@@ -25,8 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Access to the non-public members of the API package, which installs an implementation before it
- * builds the first client.
+ * Access to the non-public members of the API package. {@code RaftLockClient} installs the implementation before it builds the first client.
  */
 public abstract class ApiAccess {
     private static volatile @Nullable ApiAccess installed;
@@ -47,12 +46,12 @@ public abstract class ApiAccess {
     /**
      * Runs a task as {@link DistributedLock#runAsync} does.
      *
-     * @param longest the maximum time to wait, or null for no limit
-     * @param context from {@link ClientTracing#captureContext}
+     * @param maxWait the maximum time to wait, or null for no limit
+     * @param context the caller's trace context, from {@link ClientTracing#captureContext}
      */
     public abstract <T extends @Nullable Object> CompletableFuture<T> runAsync(
             DistributedLock lock,
-            @Nullable Duration longest,
+            @Nullable Duration maxWait,
             AcquireOptions options,
             Function<? super LockGrant, ? extends CompletionStage<T>> body,
             Executor context);

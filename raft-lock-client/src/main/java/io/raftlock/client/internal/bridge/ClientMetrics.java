@@ -4,8 +4,7 @@ import io.raftlock.client.LossReason;
 import io.raftlock.protocol.LockRequest;
 
 /**
- * Records a client's metrics; by default, does nothing. Any thread may call it, so it must not
- * block.
+ * Records a client's metrics; by default, does nothing. Methods may be called on any thread, and must not block.
  */
 public interface ClientMetrics {
     ClientMetrics NONE = new ClientMetrics() {};
@@ -21,17 +20,17 @@ public interface ClientMetrics {
         FAILED
     }
 
-    /** Records the start of a wait. */
+    /** Records that a call has started waiting for a lock. */
     default void waiting() {}
 
-    /** Records the end of a wait, whatever its outcome. */
+    /** Records that an acquire has finished, whether or not it obtained the lock. */
     default void acquired(LockRequest lock, Outcome outcome, long nanos) {}
 
     /** Adjusts the number of held locks. */
-    default void held(int change) {}
+    default void held(int delta) {}
 
     /** Adjusts the number of idle cached locks. */
-    default void cached(int change) {}
+    default void cached(int delta) {}
 
     /** Records an acquire that was served from the cache. */
     default void cacheHit(LockRequest lock) {}

@@ -19,17 +19,17 @@ import java.util.Optional;
 public final class Descriptions {
     private Descriptions() {}
 
-    public static LockInfo info(LockName name, Response.LockHeld held) {
+    public static LockInfo info(LockName name, Response.LockHeld response) {
         return new LockInfo(
                 name.value(),
-                new FencingToken(held.token()),
-                held.session(),
-                held.client().name(),
-                held.client().host(),
-                held.client().pid(),
-                held.metadata(),
-                held.waiters(),
-                new FencingToken(held.lastToken()));
+                new FencingToken(response.token()),
+                response.session(),
+                response.client().name(),
+                response.client().host(),
+                response.client().pid(),
+                response.metadata(),
+                response.waiters(),
+                new FencingToken(response.lastToken()));
     }
 
     public static LockDetails details(LockName name, Response.LockDetails details) {
@@ -63,38 +63,40 @@ public final class Descriptions {
     }
 
     /**
-     * Returns the duration between two times, or empty if {@code reportedMillis} is 0, which the
-     * cluster sends for an absent time.
+     * Returns the duration between two times, or empty if one of them is absent.
+ *
+ * @param optionalMillis whichever of the two times may be absent, which the cluster encodes as 0
      */
-    private static Optional<Duration> between(long fromMillis, long toMillis, long reportedMillis) {
-        return reportedMillis == 0
+    private static Optional<Duration> between(long fromMillis, long toMillis, long optionalMillis) {
+        return optionalMillis == 0
                 ? Optional.empty()
                 : Optional.of(Duration.ofMillis(Math.max(0, toMillis - fromMillis)));
     }
 
     /** Returns the token's status, judged by the lock's oldest holder. */
-    public static TokenStatus status(FencingToken token, Optional<LockInfo> held) {
-        if (held.isEmpty() || token.compareTo(held.get().token()) < 0) {
-            return TokenStatus.STALE;
-        }
-        return token.compareTo(held.get().lastToken()) <= 0
+    public static TokenStatus status(FencingToken token, Optional<LockInfo> holder) {
+if (holder.isEmpty() || token.compareTo(holder.get().token()) < 0) {
+return TokenStatus.STALE;
+}
+return token.compareTo(holder.get().lastToken()) <= 0
                 ? TokenStatus.CURRENT
                 : TokenStatus.UNKNOWN;
     }
 
     /** Returns the token's status, judged by all listed holders of the lock. */
     public static TokenStatus statusAmong(FencingToken token, LockDetails lock) {
-        List<FencingToken> held =
+        List<FencingToken> heldTokens =
                 lock.holders().stream().flatMap(holder -> holder.token().stream()).toList();
-        if (held.contains(token)) {
+        if (heldTokens.contains(token)) {
             return TokenStatus.CURRENT;
         }
-        // With several holders, the newest may have released first.
+// The newest of several holders may release first, so for a shared lock even a token above
+// all listed ones is stale, provided that the list is complete.
         boolean isShared = lock.permits() > 1 || lock.holderCount() > 1;
         boolean hasEnded =
-                held.isEmpty()
-                        || (isShared && held.size() == lock.holderCount())
-                        || held.stream().anyMatch(each -> token.compareTo(each) < 0);
+                heldTokens.isEmpty()
+                        || (isShared && heldTokens.size() == lock.holderCount())
+                        || heldTokens.stream().anyMatch(each -> token.compareTo(each) < 0);
         return hasEnded ? TokenStatus.STALE : TokenStatus.UNKNOWN;
     }
 

@@ -24,7 +24,7 @@ public final class Errors {
     private Errors() {}
 
     /**
-     * Describes a loss.
+     * Formats the reason for which a lock or session was lost.
      *
      * @param explanation the cluster's explanation, or empty
      */
@@ -141,7 +141,7 @@ public final class Errors {
     }
 
     /**
-     * Returns the exception for a call that failed inside the client. Anything it acquired has been
+     * Returns the exception for a call that failed inside the client. Anything that the call acquired has been
      * released.
      */
     public static IllegalStateException internalError(Throwable cause) {
@@ -192,8 +192,8 @@ public final class Errors {
                                 .formatted(name));
     }
 
-    public static ClusterUnavailableException unavailable(Duration elapsedTime, String nodes) {
-        return ApiAccess.get().unavailable(SearchLog.noAnswer(elapsedTime, nodes));
+    public static ClusterUnavailableException unavailable(Duration elapsedTime, String nodeFailures) {
+        return ApiAccess.get().unavailable(SearchLog.noAnswer(elapsedTime, nodeFailures));
     }
 
     public static LockRefusedException tooManyCalls(int limit) {
@@ -218,8 +218,8 @@ public final class Errors {
             case WRONG_KIND -> RefusalCode.WRONG_KIND;
             case DEADLOCK -> RefusalCode.DEADLOCK;
             case UPGRADE_NOT_ALLOWED -> RefusalCode.UPGRADE_NOT_ALLOWED;
-            // The client handles the other codes itself. If one gets here after all, the acquire
-            // has ended and owns nothing.
+// The client normally handles these codes internally. If one does reach this point,
+// the acquire has ended without obtaining the lock.
             case SESSION_EXPIRED,
                     NOT_AVAILABLE,
                     NOT_HOLDER,

@@ -26,16 +26,16 @@ final class MachineName {
         return Stream.of(
                         environment.getOrDefault("HOSTNAME", ""),
                         environment.getOrDefault("COMPUTERNAME", ""),
-                        textOf(file))
+                        readOrEmpty(file))
                 .filter(name -> !name.isBlank())
                 .findFirst()
                 .orElseGet(MachineName::address);
     }
 
-    private static String textOf(Path file) {
+    private static String readOrEmpty(Path file) {
         try {
             return Files.readString(file).strip();
-        } catch (IOException otherSystem) {
+        } catch (IOException notLinux) {
             return "";
         }
     }
@@ -48,7 +48,7 @@ final class MachineName {
                     .map(InetAddress::getHostAddress)
                     .findFirst()
                     .orElse("unknown");
-        } catch (SocketException none) {
+        } catch (SocketException noInterfaces) {
             return "unknown";
         }
     }

@@ -37,23 +37,25 @@ public final class MicrometerMetrics implements ClientMetrics {
     private static final String PREFIX = "raftlock.client.";
     private static final String CONNECTED = PREFIX + "connected";
     private static final String CLIENT = "client";
-    private static final int MAX_WAITING_UPDATES = 100_000;
+    private static final int MAX_QUEUED_UPDATES = 100_000;
 
     private final MeterRegistry registry;
     private final Function<? super String, String> lockTag;
     private final Tags tags;
     private final Queue<Meter> meters = new ConcurrentLinkedQueue<>();
-    private final Map<String, LockMeters> locks = new ConcurrentHashMap<>();
+    private final Map<String, LockMeters> metersByLockTag = new ConcurrentHashMap<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicInteger held = new AtomicInteger();
     private final AtomicInteger cached = new AtomicInteger();
     private final AtomicInteger connected = new AtomicInteger();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
-    private final Diagnostics updates = new Diagnostics("raft-lock-metrics", MAX_WAITING_UPDATES);
+    private final Diagnostics updates = new Diagnostics("raft-lock-metrics", MAX_QUEUED_UPDATES);
     private boolean isClosed;
 
     /**
-     * @param lockTag returns the value of the tag {@code lock} for the name of a lock
+     * Creates the metrics of one client.
+ *
+ * @param lockTag maps a lock name to the value of the {@code lock} tag
      */
     private MicrometerMetrics(
             MeterRegistry registry, Function<? super String, String> lockTag, String client) {
@@ -62,13 +64,13 @@ public final class MicrometerMetrics implements ClientMetrics {
         this.tags = Tags.of(CLIENT, client);
     }
 
-    /** Adds the meters of a client to the registry, which must not refuse them. */
+    /** Registers a client's meters. An exception from the registry propagates to the caller. */
     public static ClientMetrics create(
             MeterRegistry registry, Function<? super String, String> lockTag, String clientName) {
         // Clients with the same name would share meters, and the first to close would remove them.
         synchronized (MicrometerMetrics.class) {
             String client = clientName;
-            for (int number = 2; isUsed(registry, client); number++) {
+            for (int number = 2; isClientNameTaken(registry, client); number++) {
                 client = clientName + "-" + number;
             }
             MicrometerMetrics metrics = new MicrometerMetrics(registry, lockTag, client);
@@ -77,7 +79,7 @@ public final class MicrometerMetrics implements ClientMetrics {
         }
     }
 
-    private static boolean isUsed(MeterRegistry registry, String client) {
+    private static boolean isClientNameTaken(MeterRegistry registry, String client) {
         return registry.find(CONNECTED).tag(CLIENT, client).meter() != null;
     }
 
@@ -208,7 +210,7 @@ public final class MicrometerMetrics implements ClientMetrics {
     private void updateNow(LockRequest lock, Consumer<LockMeters> change) {
         try {
             String tag = lockTag.apply(LockKey.labelOf(lock.name(), lock.terms().others()));
-            LockMeters lockMeters = locks.get(tag);
+            LockMeters lockMeters = metersByLockTag.get(tag);
             Optional.ofNullable(lockMeters == null ? addMeters(tag) : lockMeters).ifPresent(change);
         } catch (RuntimeException | Error thrown) {
             if (hasWarned.compareAndSet(false, true)) {
@@ -218,7 +220,7 @@ public final class MicrometerMetrics implements ClientMetrics {
     }
 
     private synchronized @Nullable LockMeters addMeters(String tag) {
-        return isClosed ? null : locks.computeIfAbsent(tag, LockMeters::new);
+        return isClosed ? null : metersByLockTag.computeIfAbsent(tag, LockMeters::new);
     }
 
     @Override

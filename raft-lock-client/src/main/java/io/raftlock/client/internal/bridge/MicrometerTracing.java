@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * Reports waits for locks to Micrometer's Observation API. The API is optional, so no other class
- * may load its types. Any thread but the loop.
+ * may load its types. For use by any thread except the event loop.
  */
 public final class MicrometerTracing implements ClientTracing {
     private static final ClientLog LOG = new ClientLog(MicrometerTracing.class);
@@ -39,8 +39,8 @@ public final class MicrometerTracing implements ClientTracing {
 
     @Override
     public Span startWait(LockRequest lock) {
-        // As in the metrics, the internal hold that is used to await a latch does not count as a
-        // lock.
+// Awaiting a latch is implemented as an acquire, but neither traces nor metrics report it
+// as one.
         if (lock.mode().kind() == LockMode.Kind.LATCH) {
             return Span.NONE;
         }
@@ -51,7 +51,7 @@ public final class MicrometerTracing implements ClientTracing {
         // The observation is stopped later even if starting it fails, because the handlers before
         // the faulty one have seen it start.
         runSafely(observation::start);
-        return new Wait(observation);
+        return new ObservationSpan(observation);
     }
 
     private Observation create(LockRequest lock) {
@@ -66,7 +66,7 @@ public final class MicrometerTracing implements ClientTracing {
     }
 
     private void runInScope(Observation observation, Runnable task) {
-        Observation.Scope outer = getSafely(registry::getCurrentObservationScope);
+        Observation.Scope outerScope = getSafely(registry::getCurrentObservationScope);
         Observation.Scope scope = getSafely(observation::openScope);
         try {
             task.run();
@@ -74,8 +74,9 @@ public final class MicrometerTracing implements ClientTracing {
             if (scope != null) {
                 runSafely(scope::close);
             }
-            // A handler that throws leaves the scope current on this thread, which is pooled.
-            runSafely(() -> registry.setCurrentObservationScope(outer));
+// Restore the outer scope explicitly: a handler that throws would leave the inner
+// scope current on this pooled thread.
+            runSafely(() -> registry.setCurrentObservationScope(outerScope));
         }
     }
 
@@ -107,11 +108,11 @@ public final class MicrometerTracing implements ClientTracing {
         }
     }
 
-    private final class Wait implements Span {
+    private final class ObservationSpan implements Span {
         private final Observation observation;
         private final AtomicBoolean hasEnded = new AtomicBoolean();
 
-        Wait(Observation observation) {
+        ObservationSpan(Observation observation) {
             this.observation = observation;
         }
 

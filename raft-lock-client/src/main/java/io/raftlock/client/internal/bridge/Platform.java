@@ -43,7 +43,7 @@ public record Platform(
     private static final AtomicInteger INSTANCES = new AtomicInteger();
 
     /**
-     * Returns the platform of this JVM for one client.
+     * Creates a platform with the real clock, threads and network, for one client.
      *
      * @param tls null for connections that are not encrypted
      */

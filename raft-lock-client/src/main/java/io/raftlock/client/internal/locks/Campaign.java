@@ -20,13 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A candidate that waits for the election's lock, and serves a {@link Term} each time it acquires
+ * A candidate that waits for the election's lock, and leads for one {@link Term} each time it acquires
  * the lock. The candidate has its own thread, so that no other callback can delay an election or a
  * revocation. Other threads may query its state and make it resign.
  */
 final class Campaign implements Candidate, Runnable {
     private static final ClientLog LOG = new ClientLog(Campaign.class);
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClusterLock lock;
     private final AcquireOptions options;
@@ -34,7 +34,7 @@ final class Campaign implements Candidate, Runnable {
     private final SupervisedLoop loop;
     private final ClientContext context;
 
-    /** Completes on the candidate's thread when the candidacy ends. Never handed out. */
+    /** Completes on the candidate's thread when the candidacy ends. Never exposed to user code. */
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
 
     private volatile @Nullable Thread thread;
@@ -62,9 +62,10 @@ final class Campaign implements Candidate, Runnable {
                 try {
                     campaign();
                 } catch (VirtualMachineError | LinkageError failure) {
-                    // The lock may be held with nobody left to release it.
+// The lock may be held with nobody left to release it. Restart the client, so
+// that its session expires and frees the lock.
                     loop.generation().fail(failure);
-                    loop.park(this, PAUSE_NANOS);
+                    loop.park(this, RETRY_DELAY_NANOS);
                 }
             }
         } finally {
@@ -89,7 +90,7 @@ final class Campaign implements Candidate, Runnable {
         } catch (RuntimeException failure) {
             if (!hasResigned()) {
                 LOG.warn("a candidate for \"{}\" campaigns again in 1 s", lock.name(), failure);
-                pause(PAUSE_NANOS);
+                pause(RETRY_DELAY_NANOS);
             }
         }
     }
@@ -102,7 +103,7 @@ final class Campaign implements Candidate, Runnable {
             return lock.acquireAsCandidate(options);
         } finally {
             boolean unused = setWakeAction(() -> {});
-            // The interrupt was meant for the wait alone.
+            // Clear any interrupt from a resignation, which was only meant to end the acquire.
             unused = Thread.interrupted();
         }
     }
@@ -152,7 +153,7 @@ final class Campaign implements Candidate, Runnable {
      * Returns a future that completes when the candidacy ends, or empty if this is the candidate's
      * own thread, which must not wait for itself.
      */
-    Optional<CompletableFuture<Void>> end() {
+    Optional<CompletableFuture<Void>> awaitableTermination() {
         return Thread.currentThread() == thread ? Optional.empty() : Optional.of(termination);
     }
 

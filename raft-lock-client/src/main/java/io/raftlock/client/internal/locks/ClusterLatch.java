@@ -39,34 +39,34 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
     }
 
     @Override
-    public int countDown(int by) {
-        requirePositive(by);
-        return sendCountDown(by);
+    public int countDown(int amount) {
+        requirePositive(amount);
+        return sendCountDown(amount);
     }
 
     @Override
-    public int countDown(int by, Duration lifetime) {
-        requirePositive(by);
+    public int countDown(int amount, Duration lifetime) {
+        requirePositive(amount);
         long lifetimeMillis = Durations.lifetimeMillis(lifetime);
-        Response answer =
+        Response response =
                 commands.runWithLifetime(
                         lockName,
-                        (session, number, answeredUpTo) ->
+                        (session, requestNumber, answeredUpTo) ->
                                 new Request.CountDownWithLifetime(
                                         session,
-                                        number,
+                                        requestNumber,
                                         answeredUpTo,
                                         lockName,
                                         count,
-                                        by,
+                                        amount,
                                         lifetimeMillis));
-        return ((Response.Counted) answer).remaining();
+        return ((Response.Counted) response).remaining();
     }
 
-    private static void requirePositive(int by) {
-        if (by < 1) {
+    private static void requirePositive(int amount) {
+        if (amount < 1) {
             throw new IllegalArgumentException(
-                    "a latch must be counted down by at least 1, not " + by);
+                    "a latch must be counted down by at least 1, not " + amount);
         }
     }
 
@@ -80,14 +80,14 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
         return sendCountDown(0);
     }
 
-    private int sendCountDown(int by) {
-        Response answer =
+    private int sendCountDown(int amount) {
+        Response response =
                 commands.run(
                         lockName,
-                        (session, number, answeredUpTo) ->
+                        (session, requestNumber, answeredUpTo) ->
                                 new Request.CountDown(
-                                        session, number, answeredUpTo, lockName, count, by));
-        return ((Response.Counted) answer).remaining();
+                                        session, requestNumber, answeredUpTo, lockName, count, amount));
+        return ((Response.Counted) response).remaining();
     }
 
     // A latch belongs to no session, so a waiter that loses its session continues in the next one.
@@ -107,7 +107,7 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
         } catch (SessionExpiredException lost) {
             return false;
         } catch (LockRefusedException refused) {
-            requireOpenDespite(refused);
+            rethrowUnlessOpen(refused);
             return true;
         }
     }
@@ -126,17 +126,16 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
             } catch (SessionExpiredException lost) {
                 remainingTime = timeout.minusNanos(commands.nanoTime() - startNanos);
             } catch (LockRefusedException refused) {
-                requireOpenDespite(refused);
+                rethrowUnlessOpen(refused);
                 return true;
             }
         }
     }
 
     /**
-     * Rethrows the refusal, unless a limit caused it and the latch is open. Quotas and the memory
-     * limit apply to waits, and an open latch needs no wait.
+     * Rethrows the refusal, unless a limit caused it and the latch is open. A quota or the memory limit can make the cluster refuse a waiter, but the caller has no need to wait for an open latch.
      */
-    private void requireOpenDespite(LockRefusedException refused) {
+    private void rethrowUnlessOpen(LockRefusedException refused) {
         if (refused.code() != RefusalCode.LIMIT_REACHED || remaining() > 0) {
             throw refused;
         }
@@ -146,7 +145,7 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
         try {
             gate.unlock();
         } catch (LockLostException ended) {
-            // The latch was open, and stays so.
+            // Losing the gate lock is harmless: its grant proved that the latch is open.
             return;
         }
     }

@@ -43,7 +43,9 @@ final class ClusterLock implements DistributedLock {
     private final AtomicLong ownerNumbers;
 
     /**
-     * @param threadOwners each thread's holds in this client
+     * Creates a handle.
+ *
+ * @param threadOwners each thread's holds in this client
      * @param ownerNumbers the last owner number assigned to a thread or a grant
      */
     ClusterLock(
@@ -57,8 +59,8 @@ final class ClusterLock implements DistributedLock {
         this.ownerNumbers = ownerNumbers;
     }
 
-    /** Returns another lock of the same client. */
-    ClusterLock with(LockName name, LockMode mode) {
+    /** Returns a handle to another lock of the same client. */
+    ClusterLock newHandle(LockName name, LockMode mode) {
         return new ClusterLock(new LockKey(name, mode), calls, threadOwners, ownerNumbers);
     }
 
@@ -104,14 +106,14 @@ final class ClusterLock implements DistributedLock {
     }
 
     @Override
-    public boolean tryLock(Duration longest, AcquireOptions options) throws InterruptedException {
-        long nanos = Durations.nanos(Objects.requireNonNull(longest, "longest"));
+    public boolean tryLock(Duration maxWait, AcquireOptions options) throws InterruptedException {
+        long nanos = Durations.nanos(Objects.requireNonNull(maxWait, "longest"));
         return acquireInterruptibly(options, spec -> calls.blocking().tryFor(spec, nanos));
     }
 
     @Override
     public void unlock() {
-        Hold holdToRelease = asOwner(owner -> owner.exit(key));
+        Hold holdToRelease = withThreadOwner(owner -> owner.decrementHoldCount(key));
         if (holdToRelease != null) {
             calls.holds().release(holdToRelease);
         }
@@ -119,18 +121,18 @@ final class ClusterLock implements DistributedLock {
 
     @Override
     public FencingToken fencingToken() {
-        return asOwner(owner -> owner.held(key)).token();
+        return withThreadOwner(owner -> owner.requireHold(key)).token();
     }
 
     @Override
     public void extend(Duration time) {
         Objects.requireNonNull(time, "time");
-        calls.holds().extend(asOwner(owner -> owner.held(key)), time);
+        calls.holds().extend(withThreadOwner(owner -> owner.requireHold(key)), time);
     }
 
     @Override
     public Duration remaining() {
-        return Duration.ofNanos(asOwner(owner -> owner.leftNanos(key)));
+        return Duration.ofNanos(withThreadOwner(owner -> owner.remainingNanos(key)));
     }
 
     @Override
@@ -140,7 +142,7 @@ final class ClusterLock implements DistributedLock {
 
     @Override
     public int holdCount() {
-        return asOwner(owner -> owner.count(key));
+        return withThreadOwner(owner -> owner.holdCount(key));
     }
 
     @Override
@@ -148,17 +150,17 @@ final class ClusterLock implements DistributedLock {
         return acquire(options, UnaryOperator.identity());
     }
 
-    /** Acquires for a candidate, which may wait for as long as the application runs. */
+    /** Acquires the lock for an election candidate. The acquire is marked as {@linkplain AcquireSpec#patient patient}, which means that it may wait for as long as the application runs. */
     HeldGrant acquireAsCandidate(AcquireOptions options) {
         return acquire(options, AcquireSpec::patient);
     }
 
-    private HeldGrant acquire(AcquireOptions options, UnaryOperator<AcquireSpec> change) {
+    private HeldGrant acquire(AcquireOptions options, UnaryOperator<AcquireSpec> adaptSpec) {
         try {
             requireNotInterrupted();
             Optional<Hold> hold =
                     acquireTraced(
-                            change.apply(specOfGrant(options)),
+                            adaptSpec.apply(specForGrant(options)),
                             spec -> Optional.of(calls.blocking().acquireInterruptibly(spec)));
             return new HeldGrant(hold.orElseThrow(), calls.holds());
         } catch (InterruptedException interrupted) {
@@ -167,13 +169,13 @@ final class ClusterLock implements DistributedLock {
     }
 
     @Override
-    public Optional<LockGrant> tryAcquire(Duration longest, AcquireOptions options) {
-        Objects.requireNonNull(longest, "longest");
+    public Optional<LockGrant> tryAcquire(Duration maxWait, AcquireOptions options) {
+        Objects.requireNonNull(maxWait, "longest");
         try {
             requireNotInterrupted();
             return acquireTraced(
-                            specOfGrant(options),
-                            spec -> calls.blocking().tryFor(spec, Durations.nanos(longest)))
+                            specForGrant(options),
+                            spec -> calls.blocking().tryFor(spec, Durations.nanos(maxWait)))
                     .map(HeldGrant.factory(calls.holds()));
         } catch (InterruptedException interrupted) {
             throw Errors.interrupted(interrupted);
@@ -182,14 +184,14 @@ final class ClusterLock implements DistributedLock {
 
     @Override
     public CompletableFuture<LockGrant> acquireAsync(AcquireOptions options) {
-        return calls.async().acquireAsync(specOfGrant(options));
+        return calls.async().acquireAsync(specForGrant(options));
     }
 
     @Override
     public CompletableFuture<Optional<LockGrant>> tryAcquireAsync(
-            Duration longest, AcquireOptions options) {
-        Objects.requireNonNull(longest, "longest");
-        return calls.async().tryAsync(specOfGrant(options), Durations.nanos(longest));
+            Duration maxWait, AcquireOptions options) {
+        Objects.requireNonNull(maxWait, "longest");
+        return calls.async().tryAsync(specForGrant(options), Durations.nanos(maxWait));
     }
 
     @Override
@@ -207,11 +209,11 @@ final class ClusterLock implements DistributedLock {
 
     @Override
     public <T extends @Nullable Object> CompletableFuture<T> runAsync(
-            Duration longest,
+            Duration maxWait,
             AcquireOptions options,
             Function<? super LockGrant, ? extends CompletionStage<T>> body) {
-        Objects.requireNonNull(longest, "longest");
-        return ApiAccess.get().runAsync(this, longest, options, body, tracing().captureContext());
+        Objects.requireNonNull(maxWait, "longest");
+        return ApiAccess.get().runAsync(this, maxWait, options, body, tracing().captureContext());
     }
 
     /**
@@ -238,9 +240,9 @@ final class ClusterLock implements DistributedLock {
                             owner.isIdle()
                                     ? spec
                                     : spec.whileHolding(
-                                            owner.cachedInUse(), owner.readHoldUpgradedBy(key)),
+                                            owner.cachedAcquireNumbers(), owner.readHoldUpgradedBy(key)),
                             attempt);
-            hold.ifPresent(acquired -> owner.acquired(key, acquired));
+            hold.ifPresent(acquired -> owner.addHold(key, acquired));
             return hold.isPresent();
         } catch (LockLostException lost) {
             owner.upgradeFailed(key);
@@ -271,7 +273,7 @@ final class ClusterLock implements DistributedLock {
     }
 
     /**
-     * Makes a blocking attempt within a trace span. An election candidate's attempt is not traced,
+     * Makes a blocking attempt within a trace span. A patient attempt (that of an election candidate) is not traced,
      * because it may never end.
      */
     private <X extends Exception> Optional<Hold> acquireTraced(AcquireSpec spec, Attempt<X> attempt)
@@ -295,7 +297,7 @@ final class ClusterLock implements DistributedLock {
         return calls.context().settings().tracing();
     }
 
-    private <T extends @Nullable Object> T asOwner(Function<ThreadOwner, T> call) {
+    private <T extends @Nullable Object> T withThreadOwner(Function<ThreadOwner, T> call) {
         ThreadOwner owner = threadOwners.get();
         try {
             return call.apply(owner);
@@ -314,7 +316,7 @@ final class ClusterLock implements DistributedLock {
         }
     }
 
-    private AcquireSpec specOfGrant(AcquireOptions options) {
+    private AcquireSpec specForGrant(AcquireOptions options) {
         Objects.requireNonNull(options, "options");
         if (ApiAccess.get().policyOf(options) == UnavailablePolicy.LOCAL) {
             throw new IllegalArgumentException(
@@ -333,6 +335,7 @@ final class ClusterLock implements DistributedLock {
 
     @Override
     public boolean equals(@Nullable Object other) {
+// Each client has one ownerNumbers counter, which therefore identifies the client.
         return other instanceof ClusterLock lock
                 && key.equals(lock.key)
                 && ownerNumbers == lock.ownerNumbers;

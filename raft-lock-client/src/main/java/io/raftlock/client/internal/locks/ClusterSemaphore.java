@@ -23,10 +23,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A handle to a semaphore in the cluster.
  *
- * @param sibling a lock of the same client, from which a lock for each requested number of permits
- *     is derived
+ * @param lockFactory any lock of the same client, used only to create a lock handle for each requested number of permits
  */
-record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock sibling)
+record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock lockFactory)
         implements DistributedSemaphore {
 
     /** Checks that the number of permits is within bounds. */
@@ -50,10 +49,10 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
                 calls.commands()
                         .run(
                                 lockName,
-                                (session, number, answeredUpTo) ->
+                                (session, requestNumber, answeredUpTo) ->
                                         new Request.ResizeSemaphore(
                                                 session,
-                                                number,
+                                                requestNumber,
                                                 answeredUpTo,
                                                 lockName,
                                                 newPermits));
@@ -67,10 +66,10 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
                 calls.commands()
                         .runWithLifetime(
                                 lockName,
-                                (session, number, answeredUpTo) ->
+                                (session, requestNumber, answeredUpTo) ->
                                         new Request.ResizeWithLifetime(
                                                 session,
-                                                number,
+                                                requestNumber,
                                                 answeredUpTo,
                                                 lockName,
                                                 newPermits,
@@ -120,9 +119,7 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
     }
 
     /**
-     * Returns the number of permits stored by a resize, or else the declared number. A name sorts
-     * before all others that begin with it, so its entries are on the first page of a listing by
-     * prefix.
+     * Returns the number of permits stored by a resize, or else the declared number. The cluster lists stored entries by prefix, in name order. An exact match sorts first, so the first page is enough.
      */
     private int permitsWhileUnused() {
         Request request = new Request.ListStored("", lockName.value(), "", 1);
@@ -145,7 +142,7 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
         if (requestedPermits < 1 || requestedPermits > LockMode.MAX_PERMITS) {
             throw Errors.impossiblePermits(lockName, permits, requestedPermits);
         }
-        return sibling.with(lockName, LockMode.semaphore(requestedPermits, permits));
+        return lockFactory.newHandle(lockName, LockMode.semaphore(requestedPermits, permits));
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.zip.CRC32;
 /**
  * A handle to a striped lock in the cluster.
  *
- * @param sibling a lock of the same client, from which the lock of each stripe is derived
+ * @param sibling any lock of the same client, used only to create the handles of the stripes
  */
 public record ClusterStripedLock(String name, int stripes, ClusterLock sibling)
         implements StripedLock {
@@ -22,7 +22,7 @@ public record ClusterStripedLock(String name, int stripes, ClusterLock sibling)
         Objects.requireNonNull(key, "key");
         CRC32 hash = new CRC32();
         hash.update(key.getBytes(StandardCharsets.UTF_8));
-        return sibling.with(new LockName(nameOf(name, hash.getValue() % stripes)), LockMode.MUTEX);
+        return sibling.newHandle(new LockName(nameOf(name, hash.getValue() % stripes)), LockMode.MUTEX);
     }
 
     public static String nameOf(String name, long stripe) {

@@ -20,7 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** The candidates and observers of a client. For use by any thread. */
+/** A client's leader election candidates and observers. For use by any thread. */
 public final class Elections {
     private final SupervisedLoop loop;
     private final AcquireRouter router;
@@ -93,6 +93,6 @@ public final class Elections {
     }
 
     private synchronized List<CompletableFuture<Void>> terminations() {
-        return campaigns.stream().map(Campaign::end).flatMap(Optional::stream).toList();
+        return campaigns.stream().map(Campaign::awaitableTermination).flatMap(Optional::stream).toList();
     }
 }

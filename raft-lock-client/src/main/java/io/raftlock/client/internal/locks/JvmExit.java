@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Waits for user code without keeping the JVM from exiting. Code that calls {@link System#exit}
- * blocks until all shutdown hooks have ended, so a hook must not wait for it without a limit.
+ * blocks until all shutdown hooks have ended, so a hook must not wait indefinitely for such code.
  */
 final class JvmExit {
     private static final long SHUTDOWN_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private JvmExit() {}
 
@@ -27,7 +27,7 @@ final class JvmExit {
         CallPromise<Boolean> done = CallPromise.forThisThread(loop);
         CompletableFuture<?> unused = future.whenComplete((any, thrown) -> done.complete(true));
         while (!done.isSettled() && !isShuttingDown()) {
-            done.await(loop, loop.nanoTime() + CHECK_NANOS);
+            done.await(loop, loop.nanoTime() + POLL_INTERVAL_NANOS);
         }
         done.await(loop, loop.nanoTime() + SHUTDOWN_WAIT_NANOS);
         return done.isSettled();

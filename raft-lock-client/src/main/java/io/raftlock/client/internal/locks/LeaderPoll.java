@@ -51,14 +51,14 @@ final class LeaderPoll implements LeaderElection.Observation {
     }
 
     /**
-     * Schedules the next poll. Any thread.
+     * Schedules the next poll. Thread-safe.
      *
      * @throws RejectedExecutionException if the client is closed
      */
     void schedulePoll(long delayNanos) {
         DescribeCalls.DescribeCall<LockInfo> call = DescribeCalls.holder(name, new Query().promise);
-        // The call begins now, so that a restart of the client fails the call, which schedules the
-        // next poll. A timer alone would be lost in the restart.
+// Register the call before the delay starts. A client restart discards timers, but fails
+// registered calls, and that failure schedules the next poll.
         call.begin(loop, () -> loop.schedule(() -> poll(call), delayNanos));
     }
 
@@ -70,11 +70,12 @@ final class LeaderPoll implements LeaderElection.Observation {
         }
     }
 
+/** Receives the result of one poll. */
     private final class Query {
         private final CallPromise<Optional<LockInfo>> promise =
-                CallPromise.withCallback(this::answered);
+                CallPromise.withCallback(this::onResult);
 
-        private void answered() {
+        private void onResult() {
             try {
                 reportIfChanged(promise.get());
             } catch (RuntimeException failure) {

@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.WeakHashMap;
 
 /**
- * Counts the {@code unlock} calls that threads still owe for holds already reported as lost. Those
- * calls release nothing, and throw with the loss reason stored here. The counts are kept in the
+ * Counts the {@code unlock} calls that threads still owe for locks already reported as lost. A thread <em>owes</em> one call for each {@code lock} call that it has not yet matched. These unlocks release nothing, and throw with the loss reason stored here. The counts are kept in the
  * client, not in thread-locals, because many threads never make these calls and a thread may
  * outlive the client. For use by any thread.
  */
@@ -20,38 +19,38 @@ final class OwedUnlocks {
      * The maximum number of locks tracked per thread. The oldest are forgotten: their {@code
      * unlock} then reports that the lock is not held.
      */
-    private static final int MAX_NAMES = 1_000;
+    private static final int MAX_LOCKS_PER_THREAD = 1_000;
 
-    private final Map<Thread, PerThread> threads = new WeakHashMap<>();
+    private final Map<Thread, LostHolds> lostHoldsByThread = new WeakHashMap<>();
 
-    private record Debt(long count, LossReason reason) {}
+    private record LostHold(long unlockCount, LossReason reason) {}
 
-    private static final class PerThread extends LinkedHashMap<LockKey, Debt> {
+    private static final class LostHolds extends LinkedHashMap<LockKey, LostHold> {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<LockKey, Debt> eldest) {
-            return size() > MAX_NAMES;
+        protected boolean removeEldestEntry(Map.Entry<LockKey, LostHold> eldest) {
+            return size() > MAX_LOCKS_PER_THREAD;
         }
     }
 
-    /** Adds unlocks that the calling thread owes, because of its latest loss. */
-    synchronized void add(LockKey lock, int count, LossReason reason) {
-        if (count > 0) {
-            PerThread unlocks =
-                    threads.computeIfAbsent(Thread.currentThread(), thread -> new PerThread());
-            Debt previousDebt = unlocks.remove(lock);
-            unlocks.put(
+    /** Adds unlocks that the calling thread owes for a lock. The reason replaces any earlier one. */
+    synchronized void add(LockKey lock, int unlockCount, LossReason reason) {
+        if (unlockCount > 0) {
+            LostHolds lostHolds =
+                    lostHoldsByThread.computeIfAbsent(Thread.currentThread(), thread -> new LostHolds());
+            LostHold previous = lostHolds.remove(lock);
+            lostHolds.put(
                     lock,
-                    new Debt(previousDebt == null ? count : previousDebt.count + count, reason));
+                    new LostHold(previous == null ? unlockCount : previous.unlockCount + unlockCount, reason));
         }
     }
 
     /** Returns why the calling thread lost the lock, or null if it owes no unlock for it. */
     synchronized @Nullable LossReason reason(LockKey lock) {
-        PerThread unlocks = threads.get(Thread.currentThread());
-        Debt debt = unlocks == null ? null : unlocks.get(lock);
-        return debt == null ? null : debt.reason;
+        LostHolds lostHolds = lostHoldsByThread.get(Thread.currentThread());
+        LostHold lostHold = lostHolds == null ? null : lostHolds.get(lock);
+        return lostHold == null ? null : lostHold.reason;
     }
 
     /**
@@ -59,19 +58,19 @@ final class OwedUnlocks {
      * owed.
      */
     synchronized @Nullable LossReason countUnlock(LockKey lock) {
-        PerThread unlocks = threads.get(Thread.currentThread());
-        Debt debt = unlocks == null ? null : unlocks.get(lock);
-        if (unlocks == null || debt == null) {
+        LostHolds lostHolds = lostHoldsByThread.get(Thread.currentThread());
+        LostHold lostHold = lostHolds == null ? null : lostHolds.get(lock);
+        if (lostHolds == null || lostHold == null) {
             return null;
         }
-        if (debt.count > 1) {
-            unlocks.put(lock, new Debt(debt.count - 1, debt.reason));
+        if (lostHold.unlockCount > 1) {
+            lostHolds.put(lock, new LostHold(lostHold.unlockCount - 1, lostHold.reason));
         } else {
-            unlocks.remove(lock);
-            if (unlocks.isEmpty()) {
-                threads.remove(Thread.currentThread());
+            lostHolds.remove(lock);
+            if (lostHolds.isEmpty()) {
+                lostHoldsByThread.remove(Thread.currentThread());
             }
         }
-        return debt.reason;
+        return lostHold.reason;
     }
 }

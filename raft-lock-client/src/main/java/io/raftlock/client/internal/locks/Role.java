@@ -17,75 +17,75 @@ sealed interface Role {
      *
      * @return how long the candidate pauses before it campaigns again, in nanoseconds
      */
-    long serve(Term term, String election, Loop loop);
+    long serve(Term term, String electionName, Loop loop);
 
-    /** Leads until the term is ended from outside, and notifies a listener of its start and end. */
-    record Listening(LeaderListener listener) implements Role {
+    /** Leads until the candidate resigns or its leadership is revoked, and notifies a listener when the term starts and ends. */
+    record ListenerRole(LeaderListener listener) implements Role {
         private static final ClientLog LOG = new ClientLog(Campaign.class);
 
         // Both methods catch Throwable: some languages throw undeclared checked exceptions.
         @Override
-        public long serve(Term term, String election, Loop loop) {
+        public long serve(Term term, String electionName, Loop loop) {
             try {
                 try {
                     term.run(listener::onElected);
                 } catch (Throwable thrown) {
                     LOG.warn(
                             "onElected of a candidate for \"{}\" threw an exception",
-                            election,
+                            electionName,
                             thrown);
                 }
                 term.awaitEnd();
             } finally {
-                revoke(election);
+                notifyRevoked(electionName);
             }
             return 0;
         }
 
-        private void revoke(String election) {
+        private void notifyRevoked(String electionName) {
             try {
                 listener.onRevoked();
             } catch (Throwable thrown) {
                 LOG.warn(
-                        "onRevoked of a candidate for \"{}\" threw an exception", election, thrown);
+                        "onRevoked of a candidate for \"{}\" threw an exception", electionName, thrown);
             }
         }
     }
 
     /** Leads for as long as a task runs. */
-    final class Working implements Role {
+    final class TaskRole implements Role {
         private static final ClientLog LOG = new ClientLog(Campaign.class);
         private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
         private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
         private final LeaderTask task;
-        private final Backoff pauses;
+        private final Backoff backoff;
 
-        Working(LeaderTask task, RandomGenerator random) {
+        TaskRole(LeaderTask task, RandomGenerator random) {
             this.task = task;
-            pauses = new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, 2, random);
+            backoff = new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, 2, random);
         }
 
         @Override
-        public long serve(Term term, String election, Loop loop) {
-            long start = loop.nanoTime();
+        public long serve(Term term, String electionName, Loop loop) {
+            long startNanos = loop.nanoTime();
             try {
                 term.run(task);
             } catch (Throwable thrown) {
                 if (thrown instanceof InterruptedException && term.isOver()) {
-                    LOG.debug("the task of the leader of \"{}\" was interrupted", election);
+                    LOG.debug("the task of the leader of \"{}\" was interrupted", electionName);
                 } else {
                     LOG.warn(
                             "the leader of \"{}\" steps down: its task threw an exception",
-                            election,
+                            electionName,
                             thrown);
                 }
             }
             // The backoff grows only while the task keeps ending early on its own.
-            if (term.isOver() || loop.nanoTime() - start >= LONGEST_PAUSE_NANOS) {
-                pauses.reset();
+            if (term.isOver() || loop.nanoTime() - startNanos >= LONGEST_PAUSE_NANOS) {
+                backoff.reset();
             }
-            return pauses.nextNanos();
+            return backoff.nextNanos();
         }
     }
 }

@@ -62,7 +62,7 @@ final class Term implements LossWatcher.Watch {
     }
 
     /**
-     * Interrupts the worker once the hold has run out, in case {@link #end} could not do so because
+     * Interrupts the worker once the hold has expired. This is a fallback for {@link #end}, which may fail to interrupt if
      * the loop is stuck or dead, or threads or memory have run out.
      */
     @Override
@@ -115,12 +115,12 @@ final class Term implements LossWatcher.Watch {
     }
 
     /**
-     * Waits until the term is over. Watches the lease itself, so that a stuck loop cannot prolong
+     * Waits until the term is over. The waiting thread checks the hold's remaining time on its own, so that a stuck event loop cannot prolong
      * the wait.
      */
     void awaitEnd() {
         while (!isOver()) {
-            // Each confirmation of the session prolongs the lease.
+            // Keep-alives may extend the remaining time during the wait, so check again.
             endSignal.await(loop, loop.nanoTime() + grant.leftNanos());
         }
     }

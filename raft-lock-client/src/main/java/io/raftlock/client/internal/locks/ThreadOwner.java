@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One thread's holds in one client, including lost holds that have not been reported to it yet.
+ * One thread's holds in one client, including lost holds whose loss has not been reported to the thread yet.
  * Confined to that thread.
  */
 final class ThreadOwner {
@@ -30,16 +30,16 @@ final class ThreadOwner {
     private final OwedUnlocks owedUnlocks;
     private final Map<LockKey, ReentrantHold> holds = new HashMap<>();
 
-    /** The holds that use cached locks, whose current owner the cluster does not know. */
+    /** The held locks that the client caches. The cluster does not know which thread holds them. */
     private final Set<LockKey> cachedLocks = new LinkedHashSet<>();
 
     /** Maps the name of each lock that is held as part of a lock set to the set's key. */
-    private final Map<LockName, LockKey> sets = new HashMap<>();
+    private final Map<LockName, LockKey> lockSetsByMember = new HashMap<>();
 
     /** A hold and its reentrancy count. */
     private static final class ReentrantHold {
         private final Hold hold;
-        private int count = 1;
+        private int holdCount = 1;
 
         ReentrantHold(Hold hold) {
             this.hold = hold;
@@ -47,7 +47,9 @@ final class ThreadOwner {
     }
 
     /**
-     * @param number unique among the owners of the client
+     * Creates the state of one thread.
+ *
+ * @param number unique among the owners of the client
      * @param owedUnlocks shared by all threads of the client
      */
     private ThreadOwner(long number, OwedUnlocks owedUnlocks) {
@@ -57,8 +59,9 @@ final class ThreadOwner {
 
     /** Returns a thread-local that creates each thread's owner, numbered by the counter. */
     static ThreadLocal<ThreadOwner> perThread(AtomicLong counter) {
-        // A thread that holds nothing keeps its number but no object of this library: it may
-        // outlive the client and the application.
+// The number has its own thread-local, so that a thread that holds nothing can keep it
+// without retaining any object of this library. The thread may outlive the client and the
+// application.
         ThreadLocal<Long> numbers = ThreadLocal.withInitial(counter::incrementAndGet);
         OwedUnlocks owedUnlocks = new OwedUnlocks();
         return ThreadLocal.withInitial(() -> new ThreadOwner(numbers.get(), owedUnlocks));
@@ -78,7 +81,7 @@ final class ThreadOwner {
      * acquired.
      *
      * @throws LockLostException if this thread has lost the lock and the loss has not been reported
-     *     yet, because an outer block relies on that hold
+     *     yet. Silently reacquiring would hide the loss from the outer block that relies on the hold
      */
     boolean reenter(LockKey lock) {
         LockLostException loss = takeUnreportedLoss(lock);
@@ -91,10 +94,10 @@ final class ThreadOwner {
         if (entry == null) {
             return false;
         }
-        if (entry.count == Integer.MAX_VALUE) {
+        if (entry.holdCount == Integer.MAX_VALUE) {
             throw new Error("Maximum lock count exceeded");
         }
-        entry.count++;
+        entry.holdCount++;
         return true;
     }
 
@@ -108,19 +111,20 @@ final class ThreadOwner {
         if (entry == null || loss == null) {
             return null;
         }
-        markNotified(lock, entry.count, loss);
-        // The acquire that follows reports a closed client, as for threads that held nothing.
+        markLossReported(lock, entry.holdCount, loss);
+// If the client was closed, let the acquire proceed and fail with the same exception that
+// any other thread would get.
         return loss == LossReason.CLIENT_CLOSED ? null : entry.hold.lostException(loss);
     }
 
-    void acquired(LockKey lock, Hold hold) {
+    void addHold(LockKey lock, Hold hold) {
         hold.setHolder(Holder.thisThread());
         holds.put(lock, new ReentrantHold(hold));
         if (hold.cached() != null) {
             cachedLocks.add(lock);
         }
         if (lock.isSet()) {
-            lock.names().forEach(name -> sets.put(name, lock));
+            lock.names().forEach(name -> lockSetsByMember.put(name, lock));
         }
     }
 
@@ -133,11 +137,11 @@ final class ThreadOwner {
      */
     void requireNoOverlap(LockKey requestedLock) {
         if (!requestedLock.mode().equals(LockMode.MUTEX)
-                || (sets.isEmpty() && !requestedLock.isSet())) {
+                || (lockSetsByMember.isEmpty() && !requestedLock.isSet())) {
             return;
         }
         for (LockName name : requestedLock.names()) {
-            LockKey heldLock = sets.getOrDefault(name, new LockKey(name, LockMode.MUTEX));
+            LockKey heldLock = lockSetsByMember.getOrDefault(name, new LockKey(name, LockMode.MUTEX));
             LockLostException loss = takeUnreportedLoss(heldLock);
             if (loss != null) {
                 throw loss;
@@ -148,7 +152,7 @@ final class ThreadOwner {
         }
     }
 
-    /** Returns the read hold of this thread if it wants the write lock, and otherwise null. */
+    /** Returns the read hold that the request would upgrade, or null if it is not an upgrade. */
     @Nullable Hold readHoldUpgradedBy(LockKey requestedLock) {
         ReentrantHold readEntry =
                 requestedLock.mode().equals(LockMode.WRITE)
@@ -157,13 +161,13 @@ final class ThreadOwner {
         return readEntry == null ? null : readEntry.hold;
     }
 
-    /** Marks a loss of the read hold as reported, since the failed upgrade throws for it. */
+    /** Marks a loss of the read hold as reported, since the failed upgrade throws a {@link LockLostException}. */
     void upgradeFailed(LockKey requestedLock) {
         LockLostException unused = takeUnreportedLoss(requestedLock.counterpart());
     }
 
-    /** Returns the numbers of the acquires whose cached locks this thread is using. */
-    List<Long> cachedInUse() {
+    /** Returns, for each cached lock that this thread holds, the request number of the acquire that obtained it from the cluster. */
+    List<Long> cachedAcquireNumbers() {
         if (cachedLocks.isEmpty()) {
             return List.of();
         }
@@ -177,21 +181,21 @@ final class ThreadOwner {
      * Returns this thread's hold count. If the lock was lost, returning 0 counts as reporting the
      * loss.
      */
-    int count(LockKey lock) {
+    int holdCount(LockKey lock) {
         ReentrantHold entry = holds.get(lock);
         if (entry == null) {
             return 0;
         }
         LossReason loss = entry.hold.lossReason();
         if (loss != null) {
-            markNotified(lock, entry.count, loss);
+            markLossReported(lock, entry.holdCount, loss);
             return 0;
         }
-        return entry.count;
+        return entry.holdCount;
     }
 
     /** Returns how long this thread's hold is guaranteed to last, or 0 if it has none. */
-    long leftNanos(LockKey lock) {
+    long remainingNanos(LockKey lock) {
         ReentrantHold entry = holds.get(lock);
         return entry == null ? 0 : entry.hold.leftNanos();
     }
@@ -202,7 +206,7 @@ final class ThreadOwner {
      * @throws IllegalMonitorStateException if there is none
      * @throws LockLostException if it was lost
      */
-    Hold held(LockKey lock) {
+    Hold requireHold(LockKey lock) {
         ReentrantHold entry = holds.get(lock);
         if (entry == null) {
             throw notHeld(lock, owedUnlocks.reason(lock));
@@ -221,18 +225,18 @@ final class ThreadOwner {
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      * @throws LockLostException if it was lost
      */
-    @Nullable Hold exit(LockKey lock) {
+    @Nullable Hold decrementHoldCount(LockKey lock) {
         ReentrantHold entry = holds.get(lock);
         if (entry == null) {
             throw notHeld(lock, owedUnlocks.countUnlock(lock));
         }
         LossReason loss = entry.hold.lossReason();
         if (loss != null) {
-            markNotified(lock, entry.count - 1, loss);
+            markLossReported(lock, entry.holdCount - 1, loss);
             throw entry.hold.lostException(loss);
         }
-        entry.count--;
-        if (entry.count > 0) {
+        entry.holdCount--;
+        if (entry.holdCount > 0) {
             return null;
         }
         forget(lock);
@@ -243,14 +247,14 @@ final class ThreadOwner {
         holds.remove(lock);
         cachedLocks.remove(lock);
         if (lock.isSet()) {
-            lock.names().forEach(sets::remove);
+            lock.names().forEach(lockSetsByMember::remove);
         }
     }
 
     /**
      * Records that the thread was notified of the loss, after which it may acquire the lock again.
      */
-    private void markNotified(LockKey lock, int unlocksLeft, LossReason loss) {
+    private void markLossReported(LockKey lock, int unlocksLeft, LossReason loss) {
         ReentrantHold entry = holds.get(lock);
         forget(lock);
         if (entry != null) {

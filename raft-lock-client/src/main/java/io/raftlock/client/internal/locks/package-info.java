@@ -1,5 +1,5 @@
 /**
- * The kinds of lock as applications see them, elections, and threads as owners of reentrant holds.
+ * Implements the API's locks, semaphores, latches and elections, and tracks each thread's reentrant holds.
  */
 @NullMarked
 package io.raftlock.client.internal.locks;
