@@ -52,7 +52,7 @@ public final class Access {
         return byName.get(name);
     }
 
-    /** Returns the user with this id, or null if the id is not valid for a session. */
+    /** Returns the user with this id, or null if there is none. While access control is off, only {@link User#ANYONE} is found. */
     public @Nullable User find(long id) {
         return isOn ? byId.get(id) : id == User.ANYONE.id() ? User.ANYONE : null;
     }
@@ -89,13 +89,13 @@ public final class Access {
      * Applies a change. Repeating it has no further effect.
      *
      * @param id the id to assign if the user is added or its secret is renewed
-     * @param hasSessions whether there are unauthenticated sessions
+     * @param hasAnonymousSessions whether there are unauthenticated sessions
      */
-    Outcome change(long id, UserChange change, boolean hasSessions) {
+    Outcome change(long id, UserChange change, boolean hasAnonymousSessions) {
         String name = change.name();
         User user = byName.get(name);
         if (change instanceof UserChange.Add add) {
-            return add(new User(id, name, add.secretHash(), List.of()), hasSessions);
+            return add(new User(id, name, add.secretHash(), List.of()), hasAnonymousSessions);
         }
         if (user == null) {
             return refused("there is no user \"%s\": see \"raft-lock users list\"".formatted(name));
@@ -111,7 +111,7 @@ public final class Access {
                 : replace(user, null);
     }
 
-    private Outcome add(User newUser, boolean hasSessions) {
+    private Outcome add(User newUser, boolean hasAnonymousSessions) {
         User existingUser = byName.get(newUser.name());
         if (existingUser != null) {
             return existingUser.secretHash().equals(newUser.secretHash())
@@ -120,7 +120,7 @@ public final class Access {
                             "there is a user \"%s\" already: renew its secret, or take another name"
                                     .formatted(newUser.name()));
         }
-        if (!isName(newUser.name()) || !isHash(newUser.secretHash())) {
+        if (!isValidName(newUser.name()) || !isValidHash(newUser.secretHash())) {
             return refused("a user has a name of 1 to 128 plain characters");
         }
         if (byName.size() == MAX_USERS) {
@@ -130,7 +130,7 @@ public final class Access {
             put(User.ANYONE);
         } else if (isOn) {
             put(newUser);
-        } else if (hasSessions && !byName.containsKey(User.ANYONE.name())) {
+        } else if (hasAnonymousSessions && !byName.containsKey(User.ANYONE.name())) {
             return refused(
                     "with the first user, all clients without credentials would lose their locks:"
                             + " add the user \"anyone\" first, who stands for them, and remove it"
@@ -145,7 +145,7 @@ public final class Access {
         if (user.isAnyone()) {
             return refused("\"anyone\" has no secret");
         }
-        if (!isHash(renewedUser.secretHash())) {
+        if (!isValidHash(renewedUser.secretHash())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         if (!user.secretHash().equals(renewedUser.secretHash())) {
@@ -197,13 +197,13 @@ public final class Access {
         return new Outcome.Done();
     }
 
-    private static boolean isName(String name) {
+    private static boolean isValidName(String name) {
         return !name.isEmpty()
                 && name.length() <= MAX_NAME_LENGTH
                 && name.codePoints().noneMatch(Character::isISOControl);
     }
 
-    private static boolean isHash(String text) {
+    private static boolean isValidHash(String text) {
         return text.isEmpty() || text.length() == HASH_LENGTH;
     }
 

@@ -46,7 +46,7 @@ final class AnsweredRequests {
         int acknowledgedCount = 0;
         while (acknowledgedCount < answers.size()
                 && answers.get(acknowledgedCount).number() <= upTo) {
-            uncount(answers.get(acknowledgedCount));
+            subtractFromFootprint(answers.get(acknowledgedCount));
             acknowledgedCount++;
         }
         answers.subList(0, acknowledgedCount).clear();
@@ -62,7 +62,7 @@ final class AnsweredRequests {
             return new Outcome.Refused(ErrorCode.ALREADY_COMPLETED);
         }
         int index = indexOf(number);
-        return isAt(index, number) ? answers.get(index).outcome() : null;
+        return hasAnswerAt(index, number) ? answers.get(index).outcome() : null;
     }
 
     /** Returns the index of the answer with this request number, or its insertion point. */
@@ -83,13 +83,12 @@ final class AnsweredRequests {
         return from;
     }
 
-    private boolean isAt(int index, long number) {
+    private boolean hasAnswerAt(int index, long number) {
         return index < answers.size() && answers.get(index).number() == number;
     }
 
     /**
-     * Whether there is room for the answers that one command can add. A cancel adds up to two: its
-     * own and the acquire's.
+     * Whether there is room for the answers that one command can add. A cancel adds up to two: one for itself, and one for the acquire that it cancels.
      */
     boolean hasRoom() {
         return answers.size() <= ProtocolLimits.MAX_UNANSWERED_REQUESTS - 2;
@@ -100,8 +99,8 @@ final class AnsweredRequests {
         SessionRecord.Answer answer = new SessionRecord.Answer(number, outcome);
         footprint.add(Footprint.ofAnswer(outcome));
         int index = indexOf(number);
-        if (isAt(index, number)) {
-            uncount(answers.set(index, answer));
+        if (hasAnswerAt(index, number)) {
+            subtractFromFootprint(answers.set(index, answer));
         } else {
             answers.add(index, answer);
         }
@@ -109,7 +108,7 @@ final class AnsweredRequests {
 
     /** Replaces the answer to a request, unless it has been acknowledged. */
     void update(long number, Outcome outcome) {
-        if (isAt(indexOf(number), number)) {
+        if (hasAnswerAt(indexOf(number), number)) {
             put(number, outcome);
         }
     }
@@ -122,11 +121,11 @@ final class AnsweredRequests {
 
     /** Drops all answers, when the session ends. */
     void clear() {
-        answers.forEach(this::uncount);
+        answers.forEach(this::subtractFromFootprint);
         answers.clear();
     }
 
-    private void uncount(SessionRecord.Answer answer) {
+    private void subtractFromFootprint(SessionRecord.Answer answer) {
         footprint.add(-Footprint.ofAnswer(answer.outcome()));
     }
 

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * The earliest hold deadline of each lock that has waiters. The leader expires these holds first,
- * so that a mass expiry delays no waiter.
+ * so that waiters are not delayed when many other holds expire at once.
  */
 final class AwaitedDeadlines {
     private record Deadline(long atMillis, Command.ExpireHold expiry) {
@@ -42,7 +42,7 @@ final class AwaitedDeadlines {
         }
     }
 
-    Stream<Command.ExpireHold> overdue(long clockMillis) {
+    Stream<Command.ExpireHold> overdueExpiries(long clockMillis) {
         return inOrder.stream().takeWhile(due -> due.atMillis <= clockMillis).map(Deadline::expiry);
     }
 }

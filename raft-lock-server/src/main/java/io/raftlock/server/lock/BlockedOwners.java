@@ -25,7 +25,7 @@ final class BlockedOwners {
 
     private final TreeMap<Wait, Claim> waits = new TreeMap<>();
 
-    /** A cached hold, and the wait of the owner that uses it. */
+    /** Records that a blocked owner is using a lock that its client has cached. Both the cached hold and the owner's wait are identified by request number. */
     private record CachedHoldUse(SessionId session, long hold, long waitNumber) {
         static final Comparator<CachedHoldUse> ORDER =
                 Comparator.comparing(CachedHoldUse::session)
@@ -33,16 +33,16 @@ final class BlockedOwners {
                         .thenComparingLong(CachedHoldUse::waitNumber);
     }
 
-    private final TreeMap<CachedHoldUse, Claim> uses = new TreeMap<>(CachedHoldUse.ORDER);
+    private final TreeMap<CachedHoldUse, Claim> waitsByCachedHold = new TreeMap<>(CachedHoldUse.ORDER);
 
-    /** The blocked owners that hold a lock. Few waiters in long queues do, so this set is small. */
-    private final TreeSet<Owner> holders = new TreeSet<>();
+    /** The blocked owners that hold a lock. This set is small, because few of the waiters in a long queue hold another lock. */
+    private final TreeSet<Owner> blockedHolders = new TreeSet<>();
 
     void add(Claim claim) {
         if (claim.lock().terms().isUntimed()) {
             waits.put(new Wait(claim.owner(), claim.number()), claim);
             for (long hold : claim.lock().terms().inUse()) {
-                uses.put(new CachedHoldUse(claim.session(), hold, claim.number()), claim);
+                waitsByCachedHold.put(new CachedHoldUse(claim.session(), hold, claim.number()), claim);
             }
         }
     }
@@ -51,22 +51,22 @@ final class BlockedOwners {
         if (claim.lock().terms().isUntimed()) {
             waits.remove(new Wait(claim.owner(), claim.number()));
             for (long hold : claim.lock().terms().inUse()) {
-                uses.remove(new CachedHoldUse(claim.session(), hold, claim.number()));
+                waitsByCachedHold.remove(new CachedHoldUse(claim.session(), hold, claim.number()));
             }
         }
     }
 
-    /** Must be called whenever a possibly blocked owner begins or ends a wait or a hold. */
+    /** Updates whether the owner counts as a blocked holder. Must be called whenever an owner that may be blocked begins or ends a wait or a hold. */
     void update(Owner owner, boolean holdsAnything) {
         if (holdsAnything && waitOf(owner) != null) {
-            holders.add(owner);
-        } else if (!holders.isEmpty()) {
-            holders.remove(owner);
+            blockedHolders.add(owner);
+        } else if (!blockedHolders.isEmpty()) {
+            blockedHolders.remove(owner);
         }
     }
 
     /**
-     * Returns the lock's holds whose owners are blocked, and possibly others. The result is
+     * Returns the lock's holds whose owners are blocked, and possibly some whose owners are not. The result is
      * incomplete if the search runs out of steps. Scans the lock's holders or the blocked holders
      * of all locks, whichever are fewer.
      *
@@ -82,14 +82,14 @@ final class BlockedOwners {
         int maxSteps = Math.max(1, search.stepsLeft() / 2);
         if (lock.kind() == LockMode.Kind.MUTEX) {
             holds.addAll(lock.grants());
-        } else if (lock.holdCount() <= holders.size()) {
+        } else if (lock.holdCount() <= blockedHolders.size()) {
             for (Grant hold : lock.grants(maxSteps)) {
                 if (search.step() && !hold.claim().owner().equals(requester)) {
                     holds.add(hold);
                 }
             }
         } else {
-            Iterator<Owner> owners = holders.iterator();
+            Iterator<Owner> owners = blockedHolders.iterator();
             for (int at = 0; at < maxSteps && owners.hasNext() && search.step(); at++) {
                 Owner owner = owners.next();
                 if (!owner.equals(requester)) {
@@ -100,12 +100,9 @@ final class BlockedOwners {
         return holds;
     }
 
-    /**
-     * Returns the untimed wait of the hold's owner, or of the owner that is using the hold if it is
-     * cached; null if there is none.
-     */
+    /** Returns the untimed wait that blocks the holder, or null if there is none. For a cached hold, the holder is the owner that is currently using the lock. */
     @Nullable Claim waitOfHolder(Grant hold) {
-        return hold.hasUnknownUser() ? userOf(hold.claim()) : waitOf(hold.claim().owner());
+        return hold.mayBeUsedByOtherOwner() ? waitOfOwnerUsing(hold.claim()) : waitOf(hold.claim().owner());
     }
 
     /** Returns the owner's untimed wait, or null if the owner is not blocked. */
@@ -116,9 +113,9 @@ final class BlockedOwners {
     }
 
     /** Returns the wait of the blocked owner that is using this cached hold, or null. */
-    @Nullable Claim userOf(Claim hold) {
+    @Nullable Claim waitOfOwnerUsing(Claim hold) {
         Map.Entry<CachedHoldUse, Claim> last =
-                uses.floorEntry(new CachedHoldUse(hold.session(), hold.number(), Long.MAX_VALUE));
+                waitsByCachedHold.floorEntry(new CachedHoldUse(hold.session(), hold.number(), Long.MAX_VALUE));
         Claim wait = last == null ? null : waitOf(last.getValue().owner());
         return wait != null && wait.uses(hold) ? wait : null;
     }

@@ -10,13 +10,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * An acquire that waits for its lock or holds it.
+ * An acquire request that is either waiting for its lock or holding it.
  *
  * @param number the acquire's request number within its session
  */
 public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms extras) {
 
-    /** The session id of reservations. No real session has it. */
+    /** The placeholder session id of reservations, which are holds without a session. */
     static final SessionId NOBODY = new SessionId(0);
 
     static final Comparator<Claim> ORDER =
@@ -29,8 +29,7 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
     /**
      * Returns the claim of a reservation.
      *
-     * @param secret the secret that a client must present to take up the reservation; 0 if nobody
-     *     can
+     * @param secret the secret that a client must present to turn the reservation into its own hold; 0 if no client may do so
      */
     static Claim reservation(LockRequest request, long secret) {
         return new Claim(
@@ -40,7 +39,7 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
                         request.name(), secret, request.maxHoldMillis(), request.metadata()));
     }
 
-    /** Returns the claim of a Redis key. Listings show its metadata, and it cannot be taken up. */
+    /** Returns the claim of a Redis key. A key is a reservation without a secret, and its metadata labels it in listings. */
     static Claim key(LockName name) {
         return new Claim(NOBODY, 0, new LockRequest(name, 0, 0, "Redis key"));
     }
@@ -64,26 +63,23 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
         return 1 + lock.terms().others().size();
     }
 
-    /** Whether the owner has declared that it is using this cached hold while it waits. */
+    /** Whether this claim declares that its owner is using the given cached hold while waiting. */
     boolean uses(Claim hold) {
         return session.equals(hold.session) && lock.terms().inUse().contains(hold.number);
     }
 
-    /** Whether this claim's owner has the hold, or uses it if it is cached. */
+    /** Whether this claim comes from the hold's owner or, for a cached hold, from the owner that is currently using the lock. */
     boolean isFromHolderOf(Grant hold) {
-        return hold.hasUnknownUser() ? uses(hold.claim()) : owner().equals(hold.claim().owner());
+        return hold.mayBeUsedByOtherOwner() ? uses(hold.claim()) : owner().equals(hold.claim().owner());
     }
 
-    /**
-     * Whether this claim represents a queue of callers in the client, which hand off the lock
-     * locally.
-     */
+    /** Whether this claim acts for a queue of callers inside one client. Those callers hand the lock to one another locally. */
     boolean isProxy() {
         return extras.get(ExtraTerm.HAND_OFF) != 0;
     }
 
     /**
-     * Returns the request number of the caller's enclosing hold, or 0 for none; see {@link
+     * Returns the request number of the hold that the calling thread acquired most recently and still had when it made this request, or 0 for none; see {@link
      * ExtraTerm#NESTED_IN}.
      */
     long nestedIn() {
@@ -94,6 +90,7 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
         return lock.mode().permits();
     }
 
+    /** Whether the claim waits without a timeout. */
     boolean isUntimed() {
         return lock.terms().isUntimed();
     }

@@ -13,7 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Grants and ends claims, keeping locks and sessions consistent. Owned by the state machine. */
+/** Grants and ends {@linkplain Claim claims}, keeping the lock table and the sessions consistent with each other. Owned by the state machine. */
 final class Claims {
     private final Sessions sessions;
     private final Locks locks;
@@ -71,9 +71,7 @@ final class Claims {
         return epoch.numberAt(at);
     }
 
-    /**
-     * Returns the client that a reservation of this session is charged to; null before format 6.
-     */
+    /** Returns the client whose quota covers any reservation (sessionless hold) that this session leaves behind; null before format 6. */
     @Nullable String chargedClient(Session session) {
         return rules.tracksHandovers() ? session.usage().name() : null;
     }
@@ -134,16 +132,13 @@ final class Claims {
         }
     }
 
-    /**
-     * Expires as many of the holds as the entry's budget allows. The leader proposes the rest
-     * again.
-     */
+    /** Expires as many of the command's holds as the entry's work budget allows. The leader proposes another expiry for any that remain. */
     Outcome expireHold(LogPosition at, Command.ExpireHold expire) {
         Lock lock = locks.find(expire.name());
         List<Grant> expiredHolds =
                 lock == null
                         ? List.of()
-                        : lock.expired(expire.token(), clockMillis, budget.changesLeft());
+                        : lock.expiredHolds(expire.token(), clockMillis, budget.changesLeft());
         for (Grant hold : expiredHolds) {
             if (budget.tryCharge(hold.claim())) {
                 expire(at, hold);
@@ -175,7 +170,7 @@ final class Claims {
 
     void endReservation(LogPosition at, Grant reservation, HoldRecord.Outcome cause) {
         reports.ended(reservation, cause);
-        passOn(at, reservation.claim());
+        releaseAndAdmit(at, reservation.claim());
     }
 
     /** Ends a Redis key that its holder deletes. */
@@ -193,7 +188,7 @@ final class Claims {
         }
         Session session = sessions.get(hold.claim().session());
         long number = hold.claim().number();
-        Recall forcedRecall = session.recalls().forced(number);
+        Recall forcedRecall = session.recalls().forcedRecall(number);
         if (forcedRecall != null) {
             session.recalls()
                     .put(new Recall(number, hold.token(), forcedRecall.graceEndMillis(), true));
@@ -202,7 +197,8 @@ final class Claims {
             // Notify before the next grant, because version 1 clients receive no recalls.
             notices.add(new Notice.HoldEnded(session.id(), number, hold.token(), EndReason.FORCED));
         }
-        // An extension may have set a deadline that falls within the minimum hold.
+        // This can leave a reservation: ExtendHold may have moved the deadline to before the end
+        // of the minimum hold time.
         endHold(at, session, hold.claim(), HoldRecord.Outcome.TIME_LIMIT);
         if (forcedRecall == null) {
             notices.add(
@@ -211,12 +207,12 @@ final class Claims {
         }
     }
 
-    /** Grants the waiters that now fit, as far as the entry's budget allows. */
+    /** Grants the lock to the waiters for which enough permits are free, as far as the entry's budget allows. */
     void admitWaiters(LogPosition at, LockName name) {
-        locks.admit(name, withinBudget(at));
+        locks.admit(name, admissionWithinBudget(at));
     }
 
-    /** Grants all waiters that fit, regardless of the budget. */
+    /** Like {@link #admitWaiters}, but ignores the budget. */
     void admitAllWaiters(LogPosition at, LockName name) {
         locks.admit(name, next -> grantWaiter(at, next));
     }
@@ -230,11 +226,11 @@ final class Claims {
         }
     }
 
-    private Locks.Admission withinBudget(LogPosition at) {
+    private Locks.Admission admissionWithinBudget(LogPosition at) {
         return next -> budget.tryCharge(next) ? grantWaiter(at, next) : null;
     }
 
-    /** Grants a waiter that bypasses the sets ahead of it. */
+    /** Grants a waiter that bypasses the lock sets queued ahead of it. */
     void grantOutOfTurn(LogPosition at, Claim waiter) {
         locks.grantOutOfTurn(grantWaiter(at, waiter));
     }
@@ -244,17 +240,14 @@ final class Claims {
         session.removeWait(claim);
     }
 
-    /**
-     * Ends a hold whose grant never reached its owner, and restores any reservation that it took
-     * up.
-     */
+    /** Ends a hold whose grant never reached its owner. If the hold replaced a reservation that is still valid, the reservation is restored. */
     void cancelHold(LogPosition at, Session session, Grant hold) {
         Claim claim = hold.claim();
         reports.ended(hold, HoldRecord.Outcome.CANCELLED);
-        Grant reservation = hold.takenUp();
+        Grant reservation = hold.replacedReservation();
         if (reservation != null
                 && !reservation.isExpired(clockMillis)
-                && session.recalls().forced(claim.number()) == null) {
+                && session.recalls().forcedRecall(claim.number()) == null) {
             session.remove(claim);
             locks.replace(hold, reservation);
         } else {
@@ -263,8 +256,7 @@ final class Claims {
     }
 
     /**
-     * Ends a hold that was not cancelled. A reservation covers the rest of its minimum hold, unless
-     * the release was forced.
+     * Ends a hold that was not cancelled. If its minimum hold time has not elapsed, a reservation keeps the lock unavailable until then, unless the release was forced.
      */
     void endHold(LogPosition at, Session session, Claim claim, HoldRecord.Outcome cause) {
         Grant hold = locks.grantOf(claim);
@@ -272,13 +264,13 @@ final class Claims {
             reports.ended(hold, cause);
         }
         Grant reservation =
-                hold == null ? null : hold.withoutSession(clockMillis, chargedClient(session));
+                hold == null ? null : hold.remainingReservation(clockMillis, chargedClient(session));
         if (hold != null && hold.sinceMillis() != 0 && hold.spare().isEmpty()) {
             heldMillis.add(clockMillis - hold.sinceMillis());
         }
         if (hold != null
                 && reservation != null
-                && session.recalls().forced(claim.number()) == null) {
+                && session.recalls().forcedRecall(claim.number()) == null) {
             session.remove(claim);
             locks.replace(hold, reservation);
         } else {
@@ -298,15 +290,15 @@ final class Claims {
             }
         }
         session.remove(claim);
-        passOn(at, claim);
+        releaseAndAdmit(at, claim);
     }
 
     /** Releases the claim's locks, and grants them to waiters within the entry's budget. */
-    private void passOn(LogPosition at, Claim claim) {
-        if (rules.passesSetsByCaller()) {
-            rounds.holdEnds(claim, clockMillis);
+    private void releaseAndAdmit(LogPosition at, Claim claim) {
+        if (rules.bypassesSetsByCaller()) {
+            rounds.beforeHoldEnds(claim, clockMillis);
         }
-        locks.passOn(claim, withinBudget(at));
+        locks.releaseAndAdmit(claim, admissionWithinBudget(at));
     }
 
     private Grant grantWaiter(LogPosition at, Claim waiter) {
@@ -327,13 +319,13 @@ final class Claims {
         long deadlineMillis =
                 claim.lock().maxHoldMillis() == 0 ? 0 : clockMillis + claim.lock().maxHoldMillis();
         long sinceMillis = rules.recordsGrantTimes() ? clockMillis : 0;
-        recalls.offerTokens(claim);
+        recalls.requestSpareTokens(claim);
         reports.granted(claim);
         return new Grant(claim, tokenAt(at), sinceMillis, deadlineMillis);
     }
 
     /** Whether the token is from before the cluster was restored. */
     boolean isFromEarlierEpoch(long token) {
-        return epoch.isEarlier(token);
+        return epoch.isFromEarlierEpoch(token);
     }
 }

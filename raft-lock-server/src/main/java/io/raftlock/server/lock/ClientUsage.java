@@ -4,7 +4,7 @@ import io.raftlock.protocol.Quota;
 
 import java.util.LinkedHashMap;
 
-/** Quota usage by client. A client is tracked while it has a session or a stored entry. */
+/** Quota usage by client. A client is tracked while it has a session or a {@link StoredEntry}. */
 final class ClientUsage {
     private final LinkedHashMap<String, Usage> byClient = new LinkedHashMap<>();
     private final Footprint footprint;

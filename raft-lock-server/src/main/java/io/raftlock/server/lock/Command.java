@@ -70,14 +70,13 @@ public sealed interface Command {
      */
     record ExpireHold(LockName name, long token) implements Command {}
 
-    /** Advances the cluster clock to the stamp of its entry, and resumes deferred work. */
+    /** Writes a timestamp to the log. This advances the cluster clock and resumes {@link Deferred} work. */
     record Stamp() implements Command {}
 
     /**
      * Records that all members can read this format of entries and snapshots.
      *
-     * <p>There is one number for the cluster rather than one per member: no decision needs more,
-     * and a single number requires no command that an older version cannot read.
+     * <p>The state keeps one format number for the whole cluster. No decision needs a number per member, and recording those would require a command that older versions cannot read.
      */
     record RaiseFormat(int format) implements Command {}
 
@@ -116,6 +115,7 @@ public sealed interface Command {
             return !session.equals(Claim.NOBODY);
         }
 
+        /** Whether the hold matches this command's token and session. */
         boolean isFor(Grant hold) {
             return (token == 0 || (hold.token() <= token && token <= hold.lastToken()))
                     && (!namesSession() || session.equals(hold.claim().session()));
@@ -158,10 +158,7 @@ public sealed interface Command {
             Invariant.check(mayCarry(command.kind()), "only an operator's command is attributed");
         }
 
-        /**
-         * Wraps a close to record that the session's own client gave up its lease. The user is
-         * empty.
-         */
+        /** Wraps a close command to record that the client itself gave up on the session's lease. An empty user name marks this case. */
         public static Attributed givenUp(CloseSession close) {
             return new Attributed("", "", close);
         }
@@ -170,7 +167,7 @@ public sealed interface Command {
             return user.isEmpty() && command instanceof CloseSession;
         }
 
-        /** Whether a command of this kind may be wrapped. */
+        /** Whether an {@code Attributed} command may carry a command of this kind. */
         public static boolean mayCarry(Kind kind) {
             return kind == Kind.FORCE_RELEASE
                     || kind == Kind.FORCE_RELEASE_OF_SESSION
@@ -181,7 +178,7 @@ public sealed interface Command {
     }
 
     /**
-     * Tells the history how the cluster clock relates to the leader's wall clock. Changes no state.
+     * Tells the lock history how the cluster clock relates to the leader's wall clock. Changes no state.
      *
      * @param afterMillis the cluster time after which the offset applies, for the rest of this term
      * @param offsetMillis the Unix time minus the cluster clock
@@ -194,8 +191,7 @@ public sealed interface Command {
     /**
      * A client request, deduplicated by its number so that it takes effect at most once.
      *
-     * @param request the normalized request: a count-down or resize always has a lifetime, which
-     *     may be 0, and an acquire is separated from its extras
+     * @param request the request in normalized form. A count-down or resize always has a lifetime, which may be 0. The extra terms of an acquire are moved to {@code extras}
      */
     record Numbered(Request.Numbered request, ExtraTerms extras) implements Command {
         public Numbered {
@@ -267,7 +263,7 @@ public sealed interface Command {
                     : Kind.ACQUIRE_WITH_OPTIONS;
         }
 
-        /** Returns the locks for which the request needs the right to acquire. */
+        /** Returns the locks that the request uses, for access control. The sender must have the right to acquire each of them. */
         public List<LockName> used() {
             return switch (request.operation()) {
                 case ACQUIRE -> ((Request.Acquire) request).lock().names();
@@ -322,6 +318,7 @@ public sealed interface Command {
         ACQUIRE_WITH_OPTIONS(13, Snapshot.KINDS_FORMAT, Request.Acquire.class),
         EXTEND_HOLD(14, Snapshot.KINDS_FORMAT, Request.ExtendHold.class),
         DETACH_HOLD(15, Snapshot.KINDS_FORMAT, Request.DetachHold.class),
+        /** Turns a reservation (a hold without a session) into a hold of the sender's session. */
         TAKE_UP(16, Snapshot.KINDS_FORMAT, Request.TakeUp.class),
         RESIZE_SEMAPHORE(17, Snapshot.KINDS_FORMAT, Request.ResizeSemaphore.class),
         COUNT_DOWN(18, Snapshot.KINDS_FORMAT, Request.CountDown.class),

@@ -32,13 +32,13 @@ final class DeadlockText {
             Deadlocks.Link link = cycle.get(index);
             text.append(shortened(link.lock().value()))
                     .append(link.isHold() ? " is held by " : " was asked for earlier by ")
-                    .append(index == lastIndex ? "this owner" : owner(link.by(), clients, rules))
+                    .append(index == lastIndex ? "this owner" : describeOwner(link.blocker(), clients, rules))
                     .append(index == lastIndex ? "" : ", who waits: ");
         }
         return truncate(text.toString());
     }
 
-    private static String owner(
+    private static String describeOwner(
             Claim claim, Function<SessionId, ClientMetadata> clients, Rules rules) {
         ClientMetadata client = clients.apply(claim.session());
         boolean isUnnamed = client.name().isEmpty() && rules.describesUnnamedClients();
@@ -52,6 +52,7 @@ final class DeadlockText {
                 + ")";
     }
 
+    /** Abbreviates a long name with an ellipsis. */
     static String shortened(String text) {
         return text.codePointCount(0, text.length()) <= MAX_NAME_CHARS
                 ? text

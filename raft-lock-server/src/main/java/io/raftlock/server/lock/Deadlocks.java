@@ -17,22 +17,20 @@ import java.util.Set;
  *
  * <p>An owner is <i>stuck</i> if it waits without a timeout, and the owners that are not stuck
  * could not free what it waits for, even by releasing everything. A cycle through one permit of a
- * semaphore is thus no deadlock if another holder can return a permit. Holds with a deadline never
- * block. A cached lock blocks only while a waiting owner declares that it is using it.
+ * semaphore is thus no deadlock if another holder can return a permit. Holds with a deadline are ignored, because they end on their own. A cached lock counts only while a waiting owner has declared it to be in use.
  *
- * <p>The search follows waiting holders, and never walks a queue. Earlier waiters for a shared lock
- * wait for the same holders, so only their largest request matters. Earlier sets in the queue of a
- * mutex do not matter at all: see {@link SetPassing}.
+ * <p>The search follows only holders that are themselves waiting, and never walks a queue. Earlier waiters for a shared lock
+ * wait for the same holders, so only their largest request matters. Lock sets ahead in the queue of a mutex do not matter at all, because they can be bypassed: see {@link SetPassing}.
  */
 final class Deadlocks {
     /**
      * An edge of the wait-for graph.
      *
      * @param lock the awaited lock
-     * @param by the claim that blocks the waiter
+     * @param blocker the claim that blocks the waiter
      * @param isHold true if the blocking claim holds the lock, false if it is ahead in the queue
      */
-    record Link(LockName lock, Claim by, boolean isHold) {}
+    record Link(LockName lock, Claim blocker, boolean isHold) {}
 
     /** A waiting owner, and its holds on the locks in this search. */
     private static final class Waiter {
@@ -49,7 +47,7 @@ final class Deadlocks {
 
     private record BlockingHold(AwaitedLock lock, Waiter holder, Claim claim) {}
 
-    /** A lock that an owner in this search waits for, and the holds of its waiting holders. */
+    /** A lock that an owner in this search waits for, with those of its holds whose owners are also waiting. */
     private static final class AwaitedLock {
         private final Lock lock;
         private final List<BlockingHold> holds = new ArrayList<>();
@@ -63,16 +61,16 @@ final class Deadlocks {
     }
 
     private final Locks locks;
-    private final BlockedOwners blocked;
+    private final BlockedOwners blockedOwners;
     private final WorkBudget.Search search;
     private final Waiter requester;
     private final LinkedHashMap<Owner, Waiter> byOwner = new LinkedHashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private final LinkedHashMap<LockName, AwaitedLock> awaitedLocks = new LinkedHashMap<>();
 
-    private Deadlocks(Locks locks, BlockedOwners blocked, WorkBudget.Search search, Claim claim) {
+    private Deadlocks(Locks locks, BlockedOwners blockedOwners, WorkBudget.Search search, Claim claim) {
         this.locks = locks;
-        this.blocked = blocked;
+        this.blockedOwners = blockedOwners;
         this.search = search;
         requester = new Waiter(claim);
         byOwner.put(requester.owner, requester);
@@ -86,9 +84,9 @@ final class Deadlocks {
      * @param claim a claim that is waiting or about to wait
      */
     static List<Link> closedBy(
-            Claim claim, Locks locks, BlockedOwners blocked, WorkBudget.Search search) {
-        Deadlocks deadlocks = new Deadlocks(locks, blocked, search, claim);
-        deadlocks.collect();
+            Claim claim, Locks locks, BlockedOwners blockedOwners, WorkBudget.Search search) {
+        Deadlocks deadlocks = new Deadlocks(locks, blockedOwners, search, claim);
+        deadlocks.buildGraph();
         return !deadlocks.requester.holds.isEmpty() && deadlocks.isRequesterStuck()
                 ? deadlocks.cycle()
                 : List.of();
@@ -98,18 +96,18 @@ final class Deadlocks {
      * Builds the claim's wait-for graph. An incomplete graph can miss a deadlock, but never shows a
      * false one.
      */
-    private void collect() {
+    private void buildGraph() {
         for (int at = 0; at < waiters.size(); at++) {
             for (LockName name : waiters.get(at).wait.names()) {
                 if (!search.step()) {
                     return;
                 }
                 Lock lock = awaitedLocks.containsKey(name) ? null : locks.find(name);
-                // Anybody may open a latch.
+                // A latch cannot cause a deadlock, because any client may count it down.
                 if (lock != null && lock.kind() != LockMode.Kind.LATCH) {
                     AwaitedLock awaitedLock = new AwaitedLock(lock);
                     awaitedLocks.put(name, awaitedLock);
-                    blocked.holdsOfBlockedOwners(lock, requester.owner, search)
+                    blockedOwners.holdsOfBlockedOwners(lock, requester.owner, search)
                             .forEach(hold -> addHold(awaitedLock, hold));
                 }
             }
@@ -134,7 +132,7 @@ final class Deadlocks {
     }
 
     private @Nullable Claim waitOfHolder(Grant hold) {
-        return requester.wait.isFromHolderOf(hold) ? requester.wait : blocked.waitOfHolder(hold);
+        return requester.wait.isFromHolderOf(hold) ? requester.wait : blockedOwners.waitOfHolder(hold);
     }
 
     /**

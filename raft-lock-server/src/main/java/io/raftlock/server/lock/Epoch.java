@@ -3,8 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.SessionId;
 
 /**
- * Separates a restored cluster from its predecessors, by a base for tokens and ids and by the
- * restore grace period, in which no session can be opened. Both are 0 in a cluster that was never
+ * Separates a cluster that was restored from a backup from its predecessors. A <i>base</i> is added to all tokens and ids, so that they exceed the earlier ones, and no session can be opened until the restore grace period ends. The base and that end time are 0 in a cluster that was never
  * restored. Owned by the state machine.
  */
 final class Epoch {
@@ -42,16 +41,16 @@ final class Epoch {
     }
 
     /** Whether a session with this id can only have been opened before a restore. */
-    boolean isEarlier(SessionId id) {
+    boolean isFromEarlierEpoch(SessionId id) {
         return isRestored() && id.value() <= base;
     }
 
     /** Whether the token was not issued in this epoch. */
-    boolean isEarlier(long token) {
+    boolean isFromEarlierEpoch(long token) {
         return isRestored() && token <= tokenOfRestoredReservation(base);
     }
 
-    /** Restarts the restore grace period. Never shortens it or lowers the base. */
+    /** Restarts the restore grace period. Never shortens the period or lowers the base. */
     void restart(LogPosition at, long clockMillis, Command.RestartGrace restart) {
         base = Math.max(base, restart.tokenFloor() - at.value());
         graceEndMillis = Math.max(graceEndMillis, clockMillis + restart.graceMillis());

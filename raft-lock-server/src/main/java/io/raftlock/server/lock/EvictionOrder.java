@@ -11,7 +11,7 @@ import java.util.TreeSet;
 
 /**
  * Chooses the latch to evict: the oldest one of the client with the most evictable latches. A
- * client that keeps opening latches thus does not displace those of other clients.
+ * client that keeps counting new latches down to zero thus does not displace those of other clients.
  */
 final class EvictionOrder {
     private record ClientCount(int latches, String client) {}
@@ -23,11 +23,11 @@ final class EvictionOrder {
                             .thenComparing(ClientCount::client));
 
     /**
-     * Adds or removes a latch. Idempotent.
+     * Adds a latch to the eviction candidates, or removes it from them. Idempotent.
      *
      * @param sequence lower for older latches
      */
-    void set(LatchRecord latch, long sequence, boolean isEvictable) {
+    void setEvictable(LatchRecord latch, long sequence, boolean isEvictable) {
         String client = latch.client();
         TreeMap<Long, LockName> clientLatches =
                 byClient.computeIfAbsent(client, any -> new TreeMap<>());
@@ -45,7 +45,7 @@ final class EvictionOrder {
     }
 
     /** Returns the latch to evict, or null if there is none. */
-    @Nullable LockName next() {
+    @Nullable LockName nextVictim() {
         TreeMap<Long, LockName> clientLatches =
                 counts.isEmpty() ? null : byClient.get(counts.last().client());
         return clientLatches == null ? null : clientLatches.firstEntry().getValue();

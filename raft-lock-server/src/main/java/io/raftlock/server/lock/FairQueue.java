@@ -19,7 +19,7 @@ final class FairQueue {
     private final long generation;
     private final LinkedHashMap<Owner, Place> waiters;
 
-    /** Null until a waiter asks for more than one permit. */
+    /** The waiters that request more than one permit; null until there has been one. */
     private @Nullable LargeRequests largeRequests;
 
     private long lastPlace;
@@ -110,12 +110,12 @@ final class FairQueue {
     }
 
     /** Returns the waiters that request more than {@code permits}, which must be at least 1. */
-    List<Claim> above(int permits) {
-        return largeRequests == null ? List.of() : largeRequests.above(permits);
+    List<Claim> waitingForMoreThan(int permits) {
+        return largeRequests == null ? List.of() : largeRequests.waitingForMoreThan(permits);
     }
 
     /**
-     * Whether an untimed waiter ahead of the claim requests more than {@code permits}, which must
+     * Whether a waiter ahead of the claim has no timeout and requests more than {@code permits}, which must
      * be at least 1. A claim that is not yet queued counts as last.
      */
     boolean hasUntimedAhead(Claim claim, int permits, WorkBudget.Search search) {

@@ -19,7 +19,7 @@ import io.raftlock.protocol.LockRequest;
 final class Footprint {
     static final int RECALL_BYTES = 104;
 
-    /** A queue without its waiters. */
+    /** The size of a queue without its waiters. */
     static final int QUEUE_BYTES = 376;
 
     private static final int CLIENT_BYTES = 456;
@@ -111,17 +111,16 @@ final class Footprint {
         if (request.mode().kind() != LockMode.Kind.MUTEX) {
             total += SHARED_HOLD_BYTES + (hold.hasDeadline() ? TREE_ENTRY_BYTES : 0);
         }
-        Grant takenUp = hold.takenUp();
+        Grant replacedReservation = hold.replacedReservation();
         Bytes value = hold.value();
         return total
                 + (hold.handover() == null ? 0 : HANDOVER_BYTES)
                 + (value == null ? 0 : KEY_BYTES + ofValue(value))
-                + (takenUp == null ? 0 : ofHold(takenUp));
+                + (replacedReservation == null ? 0 : ofHold(replacedReservation));
     }
 
     /**
-     * Returns the size of a claim. A single-lock claim shares the lock's name, but a set has its
-     * own copies.
+     * Returns the size of a claim. A single-lock claim shares the lock's name, but a lock set has its own copies of the names.
      */
     private static long ofClaim(Claim claim) {
         LockRequest request = claim.lock();
@@ -166,7 +165,7 @@ final class Footprint {
         return NAME_BYTES + ofText(name.value());
     }
 
-    /** A string takes one byte for each character if all are in Latin-1, and two otherwise. */
+    /** Returns the size of a string: one byte per character if all are in Latin-1, and two otherwise, plus overhead. */
     private static long ofText(String text) {
         long length = text.length();
         for (int at = 0; at < text.length(); at++) {

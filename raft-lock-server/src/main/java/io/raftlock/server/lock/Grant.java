@@ -6,13 +6,13 @@ import io.raftlock.protocol.LockName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hold: a granted claim, or a reservation that keeps the lock unavailable.
+ * A hold on a lock: either a granted {@link Claim} or a <i>reservation</i>, which keeps the lock unavailable without a session. A session <i>takes up</i> a reservation by replacing it with a hold of its own.
  *
  * @param token the fencing token: the position of the grant in the log
  * @param sinceMillis when the hold began on the cluster clock; 0 if it is unknown
  * @param deadlineMillis the cluster time from which the leader may end the hold; 0 for never
- * @param spare the spare tokens most recently issued to the client
- * @param handover set since format 6 for a reservation or a hold that took one up; otherwise null
+ * @param spare the tokens most recently issued to the client for reacquiring a cached lock
+ * @param handover the extra state of a reservation, or of a hold that replaced one; null for other holds, and before format 6
  */
 public record Grant(
         Claim claim,
@@ -80,7 +80,7 @@ public record Grant(
     }
 
     /** Whether the lock may be in use by an owner other than the one in the claim. */
-    boolean hasUnknownUser() {
+    boolean mayBeUsedByOtherOwner() {
         return isCached() || claim.isProxy();
     }
 
@@ -89,7 +89,7 @@ public record Grant(
         return spare.isEmpty() ? token : spare.first() + spare.count() - 1;
     }
 
-    Grant with(SpareTokens spareTokens) {
+    Grant withSpareTokens(SpareTokens spareTokens) {
         return new Grant(claim, token, sinceMillis, deadlineMillis, spareTokens, handover);
     }
 
@@ -113,28 +113,28 @@ public record Grant(
     }
 
     /**
-     * Returns what remains if the hold's session ends now: a reservation, or null.
+     * Returns the reservation that would remain if the hold's session ended now, or null if none would.
      *
-     * @param client as for {@link #reserved}
+     * @param client as for {@link #toReservation}
      */
-    @Nullable Grant withoutSession(long clockMillis, @Nullable String client) {
+    @Nullable Grant remainingReservation(long clockMillis, @Nullable String client) {
         if (isReservation()) {
             return this;
         }
-        return minEndMillis() > clockMillis ? reserved(minEndMillis(), 0, client) : null;
+        return minEndMillis() > clockMillis ? toReservation(minEndMillis(), 0, client) : null;
     }
 
     /** Returns a copy with the given deadline. */
-    Grant until(long endMillis) {
+    Grant withDeadline(long endMillis) {
         return new Grant(claim, token, sinceMillis, endMillis, spare, handover);
     }
 
     /**
      * Returns the reservation that follows this hold.
      *
-     * @param client the client to charge; null before format 6, which has no handovers
+     * @param client the client whose quota the reservation counts against; null before format 6, which does not record it
      */
-    Grant reserved(long untilMillis, long secret, @Nullable String client) {
+    Grant toReservation(long untilMillis, long secret, @Nullable String client) {
         return new Grant(
                 Claim.reservation(claim.lock(), secret),
                 token,
@@ -145,10 +145,10 @@ public record Grant(
     }
 
     /**
-     * Returns a copy of this reservation that has no secret or value, and ends no later than the
+     * Returns this reservation as it is after a forced release: it has no secret or value, and ends no later than the
      * given time.
      */
-    Grant revoked(long latestMillis) {
+    Grant asRevoked(long latestMillis) {
         return new Grant(
                 Claim.reservation(claim.lock(), 0),
                 token,
@@ -161,7 +161,7 @@ public record Grant(
     }
 
     /** Returns a copy of this hold that records the reservation it takes up. */
-    Grant takingUp(Grant reservation) {
+    Grant withReplacedReservation(Grant reservation) {
         return new Grant(
                 claim,
                 token,
@@ -175,7 +175,7 @@ public record Grant(
     }
 
     /** Returns the reservation that this hold has replaced, or null. */
-    @Nullable Grant takenUp() {
+    @Nullable Grant replacedReservation() {
         return handover == null ? null : handover.takenUp();
     }
 

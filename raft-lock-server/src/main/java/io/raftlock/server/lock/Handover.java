@@ -5,12 +5,11 @@ import io.raftlock.protocol.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that passes from a hold to its reservation, and on to the hold that takes it up.
+ * The state that is handed over when a hold becomes a reservation (a hold without a session), and again when a session <i>takes up</i> that reservation by replacing it with a new hold.
  *
  * @param client the client that left the reservation, and whose quota it counts against
- * @param minEndMillis the end of the minimum hold on the cluster clock; 0 for none
- * @param takenUp the reservation that a hold has replaced, and that a cancel restores; null in a
- *     reservation
+ * @param minEndMillis the end of the minimum hold time on the cluster clock; 0 for none
+ * @param takenUp the reservation that the new hold replaced, kept so that cancelling the hold can restore it; null if this state belongs to a reservation
  * @param value the value if the reservation is a Redis key; otherwise null
  */
 public record Handover(

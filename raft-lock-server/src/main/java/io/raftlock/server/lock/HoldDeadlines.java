@@ -44,10 +44,10 @@ final class HoldDeadlines {
         }
     }
 
-    List<Command.ExpireHold> overdue(long clockMillis, int limit) {
+    List<Command.ExpireHold> overdueExpiries(long clockMillis, int limit) {
         return inOrder.stream()
                 .takeWhile(deadline -> deadline.atMillis() <= clockMillis)
-                // Any number of holds can share a token.
+                // Limit before distinct() to bound the work: many holds can share a token.
                 .limit(limit)
                 .map(deadline -> new Command.ExpireHold(deadline.name(), deadline.token()))
                 .distinct()

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Indexes the holds of one shared lock by token and by deadline. Only the current version of the
- * lock uses it, never a snapshot, so it is modified in place.
+ * Indexes the holds of one shared lock by token and by deadline. Snapshots never read this index, so it is modified in place.
  */
 final class HoldIndex {
     /**
@@ -17,49 +16,49 @@ final class HoldIndex {
      *
      * @param sequence lower for holds that were granted earlier
      */
-    record Sequenced(Grant hold, long sequence) {
+    record SequencedHold(Grant hold, long sequence) {
         /** Returns the deadline, or {@link Long#MAX_VALUE} if there is none. */
         private long endMillis() {
             return hold.hasDeadline() ? hold.deadlineMillis() : Long.MAX_VALUE;
         }
     }
 
-    private static final Comparator<Sequenced> BY_DEADLINE =
+    private static final Comparator<SequencedHold> BY_DEADLINE =
             (one, other) -> {
                 int byEnd = Long.compare(one.endMillis(), other.endMillis());
                 return byEnd == 0 ? Long.compare(one.sequence, other.sequence) : byEnd;
             };
 
-    private static final Comparator<Sequenced> BY_TOKEN =
+    private static final Comparator<SequencedHold> BY_TOKEN =
             (one, other) -> {
                 int byToken = Long.compare(one.hold.token(), other.hold.token());
                 return byToken == 0 ? BY_DEADLINE.compare(one, other) : byToken;
             };
 
-    private final TreeSet<Sequenced> byToken = new TreeSet<>(BY_TOKEN);
-    private final TreeSet<Sequenced> byDeadline = new TreeSet<>(BY_DEADLINE);
+    private final TreeSet<SequencedHold> byToken = new TreeSet<>(BY_TOKEN);
+    private final TreeSet<SequencedHold> byDeadline = new TreeSet<>(BY_DEADLINE);
     private long lastSequence;
 
     /** Adds a hold as the newest, or at the position of the one that it replaces. */
-    Sequenced add(Grant hold, @Nullable Sequenced replaced) {
-        if (replaced == null) {
+    SequencedHold add(Grant hold, @Nullable SequencedHold oldEntry) {
+        if (oldEntry == null) {
             lastSequence++;
         } else {
-            remove(replaced);
+            remove(oldEntry);
         }
-        Sequenced sequenced =
-                new Sequenced(hold, replaced == null ? lastSequence : replaced.sequence());
-        byToken.add(sequenced);
+        SequencedHold entry =
+                new SequencedHold(hold, oldEntry == null ? lastSequence : oldEntry.sequence());
+        byToken.add(entry);
         if (hold.hasDeadline()) {
-            byDeadline.add(sequenced);
+            byDeadline.add(entry);
         }
-        return sequenced;
+        return entry;
     }
 
-    void remove(Sequenced sequenced) {
-        byToken.remove(sequenced);
-        if (sequenced.hold().hasDeadline()) {
-            byDeadline.remove(sequenced);
+    void remove(SequencedHold entry) {
+        byToken.remove(entry);
+        if (entry.hold().hasDeadline()) {
+            byDeadline.remove(entry);
         }
     }
 
@@ -78,8 +77,8 @@ final class HoldIndex {
             return List.of();
         }
         Grant probe = new Grant(byToken.first().hold().claim(), token, Long.MIN_VALUE);
-        List<Sequenced> matches = new ArrayList<>();
-        for (Sequenced candidate : byToken.tailSet(new Sequenced(probe, 0), true)) {
+        List<SequencedHold> matches = new ArrayList<>();
+        for (SequencedHold candidate : byToken.tailSet(new SequencedHold(probe, 0), true)) {
             if (matches.size() == maxCount
                     || candidate.hold().token() != token
                     || candidate.endMillis() > endMillis) {
@@ -87,7 +86,7 @@ final class HoldIndex {
             }
             matches.add(candidate);
         }
-        matches.sort(Comparator.comparingLong(Sequenced::sequence));
-        return matches.stream().map(Sequenced::hold).toList();
+        matches.sort(Comparator.comparingLong(SequencedHold::sequence));
+        return matches.stream().map(SequencedHold::hold).toList();
     }
 }

@@ -21,8 +21,7 @@ import java.util.TreeMap;
  */
 public final class HoldReports {
     /**
-     * The maximum number of pending forced releases to track. Those of the oldest holds are dropped
-     * first.
+     * The maximum number of pending forced releases to track. Beyond this limit, the entry for the oldest hold is dropped.
      */
     private static final int MAX_FORCED_RELEASES = 1_024;
 
@@ -50,7 +49,7 @@ public final class HoldReports {
     private @Nullable User removedUser;
 
     /** Whether the current command closes a session whose client has given up its lease. */
-    private boolean isGivenUp;
+    private boolean hasClientGivenUp;
 
     private record Operator(String name, String reason) {}
 
@@ -67,8 +66,7 @@ public final class HoldReports {
     }
 
     /**
-     * Returns the position of the last applied entry, on the scale of fencing tokens. It also rises
-     * across a restore.
+     * Returns the position of the last applied entry, as a number comparable with fencing tokens. Like tokens, positions keep increasing after a restore from a backup.
      */
     public long position() {
         return position;
@@ -87,7 +85,7 @@ public final class HoldReports {
     /** Returns the queue lengths of up to {@code maxCount} locks, oldest queue first. */
     public Map<LockName, Integer> queueLengths(int maxCount) {
         Map<LockName, Integer> lengths = new LinkedHashMap<>();
-        locks.totals().queues().awaited().stream()
+        locks.totals().queues().awaitedLocks().stream()
                 .limit(maxCount)
                 .forEachOrdered(name -> lengths.put(name, locks.get(name).waiterCount()));
         return lengths;
@@ -102,7 +100,7 @@ public final class HoldReports {
     void endCommand() {
         operator = null;
         removedUser = null;
-        isGivenUp = false;
+        hasClientGivenUp = false;
     }
 
     void endEntry(long at) {
@@ -110,12 +108,13 @@ public final class HoldReports {
         position = at;
     }
 
+    /** Records who sent the current command, and why. */
     void attribute(Command.Attributed command) {
-        isGivenUp = command.isGivenUp();
-        operator = isGivenUp ? null : new Operator(command.user(), command.reason());
+        hasClientGivenUp = command.isGivenUp();
+        operator = hasClientGivenUp ? null : new Operator(command.user(), command.reason());
     }
 
-    void removing(User user) {
+    void recordRemovedUser(User user) {
         removedUser = user;
     }
 
@@ -139,7 +138,7 @@ public final class HoldReports {
      * Remembers who forced a release, since another command ends the hold after the revocation
      * grace period.
      */
-    void forcing(Grant hold, String reason) {
+    void recordForcedRelease(Grant hold, String reason) {
         forcedReleases.put(hold, new Operator(operator == null ? "" : operator.name(), reason));
         if (forcedReleases.size() > MAX_FORCED_RELEASES) {
             forcedReleases.remove(forcedReleases.firstKey());
@@ -169,7 +168,7 @@ public final class HoldReports {
         if (hasOperator || removedUser != null || isRecalledByForce(hold) || isRevokedKey(hold)) {
             return Outcome.FORCED;
         }
-        if (isGivenUp) {
+        if (hasClientGivenUp) {
             return Outcome.GAVE_UP;
         }
         return cause == Outcome.RELEASED && hold.isExpired(clockMillis)
@@ -180,12 +179,11 @@ public final class HoldReports {
     private boolean isRecalledByForce(Grant hold) {
         Claim claim = hold.claim();
         return !hold.isReservation()
-                && sessions.get(claim.session()).recalls().forced(claim.number()) != null;
+                && sessions.get(claim.session()).recalls().forcedRecall(claim.number()) != null;
     }
 
     /**
-     * Whether the hold is a Redis key that is being released by force. Such a key has lost its
-     * value, so it can be recognized even after loading a snapshot, as a recalled hold can.
+     * Whether the hold is a Redis key that is being released by force. A forced release clears the key's value. Unlike {@link #forcedReleases}, that evidence survives loading a snapshot.
      */
     private static boolean isRevokedKey(Grant hold) {
         Handover handover = hold.handover();
@@ -205,7 +203,8 @@ public final class HoldReports {
         ClientMetadata client;
         User user;
         if (hold.isReservation()) {
-            // A reservation records only whose quota it uses: the user's, if there is a user.
+            // A reservation has no session. It records only the name that its quota is charged to,
+            // which is the user name if the client was authenticated.
             client = new ClientMetadata(hold.toEntry().client(), "", 0);
             user = access.find(client.name());
         } else {

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /**
  * Tracks whether an owner within a session holds any lock. Owned by the state machine.
  *
- * <p>Only waits need the answer, whereas every grant and release would have to update an index. The
+ * <p>This is checked only when a request has to wait, whereas every grant and release would have to update an index. The
  * holds are therefore scanned, and indexed only while the session has many.
  */
 final class HoldsByOwner {
@@ -23,7 +23,7 @@ final class HoldsByOwner {
     private final Collection<Claim> holds;
     private @Nullable TreeSet<Claim> index;
 
-    /** Wraps the holds of a session, which must report each change after making it. */
+    /** Wraps a session's live collection of holds. The session must call {@link #added} or {@link #removed} after each change. */
     HoldsByOwner(Collection<Claim> holds) {
         this.holds = holds;
     }

@@ -20,11 +20,9 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Lists locks and sessions for operators. Each call visits a bounded number of them, because no
- * entry can be applied while it runs.
+ * Lists locks and sessions for operators. Each call visits a bounded number of them, because no log entry can be applied during the call.
  *
- * <p>A {@code page} parameter collects the results, and returns false for the first one that does
- * not fit.
+ * <p>A {@code page} parameter collects the results, and returns false for the first one that does not fit. A <i>party</i> is a holder or a waiter of a lock.
  */
 public final class Inventory {
     /** The maximum number of locks or sessions that one call visits. */
@@ -73,17 +71,17 @@ public final class Inventory {
     /**
      * Returns the current summary of a lock, or empty if it has since been removed or re-created.
      */
-    Optional<LockSummary> current(Lock scannedLock) {
+    Optional<LockSummary> currentSummary(Lock scannedLock) {
         Lock lock = locks.find(scannedLock.name());
         if (lock == null || lock.sequence() != scannedLock.sequence()) {
             return Optional.empty();
         }
         Grant hold = lock.oldestGrant();
-        return Optional.of(row(lock, hold == null ? List.of() : List.of(party(hold))));
+        return Optional.of(listingRow(lock, hold == null ? List.of() : List.of(party(hold))));
     }
 
     /** Returns the summary for a listing, with the oldest holder and no waiters. */
-    static LockSummary row(Lock lock, List<LockParty> holder) {
+    static LockSummary listingRow(Lock lock, List<LockParty> holder) {
         return new LockSummary(
                 lock.name(), lock.kind(), holder, lock.holdCount(), List.of(), lock.waiterCount());
     }
@@ -96,7 +94,7 @@ public final class Inventory {
      */
     public boolean awaited(
             Predicate<LockName> filter, int maxParties, Predicate<LockSummary> page) {
-        Collection<LockName> awaitedLocks = locks.totals().queues().awaited();
+        Collection<LockName> awaitedLocks = locks.totals().queues().awaitedLocks();
         return awaitedLocks.stream()
                         .limit(MAX_VISITED)
                         .filter(filter)
@@ -141,7 +139,7 @@ public final class Inventory {
                 lock.kind(),
                 hold == null ? List.of() : List.of(party(hold)),
                 lock.holdCount(),
-                hold == null ? List.of(waiter(claim)) : List.of(),
+                hold == null ? List.of(waitingParty(claim)) : List.of(),
                 lock.waiterCount());
     }
 
@@ -150,14 +148,14 @@ public final class Inventory {
         return Optional.ofNullable(locks.find(name)).map(lock -> summary(lock, maxParties));
     }
 
-    /** Returns holds of the lock that have this token, as their own or as a spare one. */
+    /** Returns holds of the lock whose fencing token or {@link SpareTokens} match the given token. */
     public List<Grant> holdsWithToken(LockName name, long token, int maxCount) {
         Lock lock = locks.find(name);
         return lock == null ? List.of() : lock.withToken(token, maxCount);
     }
 
     /**
-     * Offers latches, resized semaphores and reservations in name order until the page is full. If
+     * Offers the stored entries (latches, resized semaphores and reservations) to the page in name order, until it is full. If
      * only some entries of a name fit, the next call repeats all of them.
      *
      * @param afterName the cursor from the previous call, or an empty string
@@ -191,14 +189,14 @@ public final class Inventory {
             holders.add(party(hold));
         }
         List<LockParty> waiters = new ArrayList<>();
-        for (Claim waiter : lock.waiting(maxParties)) {
-            waiters.add(waiter(waiter));
+        for (Claim waiter : lock.waiters(maxParties)) {
+            waiters.add(waitingParty(waiter));
         }
         return new LockSummary(
                 lock.name(), lock.kind(), holders, lock.holdCount(), waiters, lock.waiterCount());
     }
 
-    private LockParty waiter(Claim wait) {
+    private LockParty waitingParty(Claim wait) {
         return party(new Grant(wait, 0, waitingSinceMillis.applyAsLong(wait), 0));
     }
 

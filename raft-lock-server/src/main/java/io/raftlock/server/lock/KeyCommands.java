@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * Applies the transactions of the Redis port. A key is a reservation with a value, so it expires,
+ * Applies the transactions of the Redis port. A key is a reservation (a hold without a session) that has a value, so it expires,
  * is counted and is listed like any other reservation. Owned by the state machine.
  */
 final class KeyCommands {
@@ -52,15 +52,15 @@ final class KeyCommands {
         return new Outcome.Done();
     }
 
-    /** Whether the transaction might create a key, because one of the names it can take is free. */
-    boolean mayTake(KeyTransaction transaction) {
+    /** Whether the transaction might create a key, because one of the keys that it would create does not exist yet. */
+    boolean mayCreateKey(KeyTransaction transaction) {
         return transaction.taken().stream().anyMatch(name -> !exists(name));
     }
 
     /**
      * Atomically applies all changes whose guards are satisfied.
      *
-     * @param bypassedLocks the free locks whose waiting sets the transaction may bypass
+     * @param bypassedLocks the free locks that the transaction may acquire even though a lock set is waiting for them; see {@link SetPassing}
      */
     Outcome transact(
             LogPosition at,
@@ -68,7 +68,7 @@ final class KeyCommands {
             KeyTransaction transaction,
             List<LockName> bypassedLocks) {
         List<LockName> names = transaction.keys();
-        long trueTests = trueTests(transaction, bypassedLocks);
+        long trueTests = evaluateTests(transaction, bypassedLocks);
         List<Change> changes = new ArrayList<>(names.size());
         List<LockName> keysToCreate = new ArrayList<>(names.size());
         for (KeyTransaction.Step step : transaction.steps()) {
@@ -87,10 +87,10 @@ final class KeyCommands {
                 return refusal;
             }
         }
-        Outcome overQuota =
+        Outcome quotaRefusal =
                 keysToCreate.isEmpty() ? null : quotas.refusalForLocks(session, keysToCreate);
-        if (overQuota != null) {
-            return overQuota;
+        if (quotaRefusal != null) {
+            return quotaRefusal;
         }
         List<@Nullable Grant> oldKeys = new ArrayList<>(names.size());
         names.forEach(name -> oldKeys.add(keyOf(name)));
@@ -107,7 +107,7 @@ final class KeyCommands {
 
     /**
      * Returns the result of a transaction that would succeed without changing anything, or else
-     * null. Also returns null if it tests a TTL, which requires the stamp of an entry.
+     * null. Also returns null if the transaction tests a TTL, because that requires the timestamp of a log entry.
      */
     @Nullable KeyResult dryRun(KeyTransaction transaction) {
         for (KeyTransaction.Test test : transaction.tests()) {
@@ -115,7 +115,7 @@ final class KeyCommands {
                 return null;
             }
         }
-        long trueTests = trueTests(transaction, List.of());
+        long trueTests = evaluateTests(transaction, List.of());
         for (KeyTransaction.Step step : transaction.steps()) {
             if (step.guard().admits(trueTests)
                     || refusalForExpiry(step.change().action(), step.change().millis()) != null) {
@@ -131,7 +131,7 @@ final class KeyCommands {
      * Evaluates the tests, and returns a mask in which bit {@code i} is set if test {@code i} is
      * true.
      */
-    private long trueTests(KeyTransaction transaction, List<LockName> bypassedLocks) {
+    private long evaluateTests(KeyTransaction transaction, List<LockName> bypassedLocks) {
         long trueTests = 0;
         for (int index = 0; index < transaction.tests().size(); index++) {
             KeyTransaction.Test test = transaction.tests().get(index);
@@ -166,7 +166,7 @@ final class KeyCommands {
     private @Nullable Grant holdOf(LockName name) {
         Lock lock = locks.find(name);
         Grant hold = lock == null ? null : lock.oldestGrant();
-        // An expired hold stays in place if the entry has used up its budget.
+        // An expired hold stays in place if the log entry has used up its work budget.
         return hold == null || hold.isExpired(claims.clockMillis()) ? null : hold;
     }
 
@@ -237,7 +237,7 @@ final class KeyCommands {
                 && RequestBounds.canBeReserved(hold.claim().lock())
                 && !hold.claim().lock().terms().isCached()
                 && hold.minEndMillis() == 0
-                && session.recalls().forced(hold.claim().number()) == null;
+                && session.recalls().forcedRecall(hold.claim().number()) == null;
     }
 
     private void applyChange(LogPosition at, Session session, LockName name, Change change) {
@@ -247,8 +247,8 @@ final class KeyCommands {
             case TAKE -> locks.add(newKey(at, name, client, change.value(), endMillis));
             case REPLACE -> update(name, key -> replaceValue(at, key, change.value(), endMillis));
             case DELETE -> claims.endKey(at, Objects.requireNonNull(holdOf(name)));
-            case EXPIRE -> update(name, key -> key.until(endMillis));
-            case PROLONG -> update(name, key -> key.until(key.deadlineMillis() + change.millis()));
+            case EXPIRE -> update(name, key -> key.withDeadline(endMillis));
+            case PROLONG -> update(name, key -> key.withDeadline(key.deadlineMillis() + change.millis()));
             case ADOPT ->
                     update(
                             name,
@@ -273,7 +273,7 @@ final class KeyCommands {
 
     private Grant replaceValue(LogPosition at, Grant key, Bytes value, long endMillis) {
         if (value.equals(valueOf(key))) {
-            return key.until(endMillis);
+            return key.withDeadline(endMillis);
         }
         claims.reports().ended(key, HoldRecord.Outcome.REPLACED);
         // The key stays charged to the client that created it.

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * Serves the Redis port's reads that need no log entry. Time arguments come from the running
- * cluster clock, which is ahead of the last applied stamp. Use only during a read of the state,
+ * cluster clock, which is ahead of the timestamp of the last applied entry. Use only during a read of the state,
  * when no entry is being applied.
  */
 public final class KeyReads {
@@ -46,7 +46,7 @@ public final class KeyReads {
                 : new KeyVersion(true, hold.token(), hold.deadlineMillis());
     }
 
-    /** Returns the result of the request if applying it now would change nothing, or null. */
+    /** Returns the request's result if the request is <i>idle</i>, meaning that applying it now would change nothing. Otherwise returns null. */
     public @Nullable KeyResult resultIfIdle(Request.Transact request, long nowMillis) {
         KeyTransaction transaction = request.transaction();
         for (LockName name : transaction.keys()) {
@@ -59,7 +59,7 @@ public final class KeyReads {
 
     /**
      * Whether a request for this name has no side effects. The possible side effects are ending an
-     * expired hold, recalling a cached one, and bypassing a waiting set.
+     * expired hold, recalling a cached one, and bypassing a waiting lock set.
      */
     private boolean isSideEffectFree(LockName name, long nowMillis) {
         Lock lock = locks.find(name);

@@ -5,14 +5,13 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Indexes the waiters of one lock that request several permits, by permit count. Only the current
- * version of the queue uses it, never a snapshot, so it is modified in place.
+ * Indexes the waiters of one lock that request several permits, by permit count. Snapshots never read this index, so it is modified in place.
  */
 final class LargeRequests {
     /**
      * The sort key of a waiter.
      *
-     * @param place lower for waiters that came earlier
+     * @param place the waiter's sequence number in the queue, which is lower for earlier waiters
      */
     private record Key(int permits, boolean isTimed, long place) {
         static final Comparator<Key> ORDER =
@@ -27,7 +26,7 @@ final class LargeRequests {
         /**
          * Returns a key that sorts after all requests for {@code permits}, and before larger ones.
          */
-        static Key above(int permits) {
+        static Key upperBound(int permits) {
             return new Key(permits, true, Long.MAX_VALUE);
         }
     }
@@ -43,18 +42,18 @@ final class LargeRequests {
     }
 
     /** Returns the waiters that request more than {@code permits}. */
-    List<Claim> above(int permits) {
-        return List.copyOf(waiters.tailMap(Key.above(permits)).values());
+    List<Claim> waitingForMoreThan(int permits) {
+        return List.copyOf(waiters.tailMap(Key.upperBound(permits)).values());
     }
 
-    /** Whether an untimed waiter ahead of {@code place} requests more than {@code permits}. */
+    /** Whether a waiter ahead of {@code place} has no timeout and requests more than {@code permits}. */
     boolean hasUntimedAbove(int permits, long place, WorkBudget.Search search) {
-        Key next = waiters.higherKey(Key.above(permits));
+        Key next = waiters.higherKey(Key.upperBound(permits));
         while (next != null && search.step()) {
             if (!next.isTimed() && next.place() < place) {
                 return true;
             }
-            next = waiters.higherKey(Key.above(next.permits()));
+            next = waiters.higherKey(Key.upperBound(next.permits()));
         }
         return false;
     }

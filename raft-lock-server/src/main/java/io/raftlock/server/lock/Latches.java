@@ -13,12 +13,12 @@ import java.util.function.Predicate;
  * (those that have reached zero) are kept so that late arrivals do not wait.
  */
 final class Latches {
-    private record Sequenced(LatchRecord latch, long sequence) {}
+    private record SequencedLatch(LatchRecord latch, long sequence) {}
 
-    private final LinkedHashMap<LockName, Sequenced> byName = new LinkedHashMap<>();
+    private final LinkedHashMap<LockName, SequencedLatch> byName = new LinkedHashMap<>();
     private final EvictionOrder evictionOrder = new EvictionOrder();
     private final int capacity;
-    private final TableShares closedShares;
+    private final TableShares closedLatchShares;
     private final StoredIndex index;
     private final Predicate<LockName> isPinned;
     private long lastSequence;
@@ -32,7 +32,7 @@ final class Latches {
         this.capacity = capacity;
         this.index = index;
         this.isPinned = isPinned;
-        closedShares = new TableShares(capacity);
+        closedLatchShares = new TableShares(capacity);
     }
 
     boolean has(LockName name) {
@@ -40,7 +40,7 @@ final class Latches {
     }
 
     @Nullable LatchRecord find(LockName name) {
-        Sequenced entry = byName.get(name);
+        SequencedLatch entry = byName.get(name);
         return entry == null ? null : entry.latch();
     }
 
@@ -50,10 +50,10 @@ final class Latches {
     }
 
     /**
-     * Whether the client may add a closed latch. These are limited because they cannot be evicted.
+     * Whether the client may add a closed latch (one that has not reached zero). Each client's share of closed latches is limited, because they cannot be evicted.
      */
     boolean hasShareFor(String client) {
-        return closedShares.hasRoomFor(client);
+        return closedLatchShares.hasRoomFor(client);
     }
 
     /**
@@ -63,7 +63,7 @@ final class Latches {
         if (byName.size() < capacity) {
             return true;
         }
-        LockName victim = evictionOrder.next();
+        LockName victim = evictionOrder.nextVictim();
         if (victim != null) {
             remove(victim);
         }
@@ -72,7 +72,7 @@ final class Latches {
 
     /** Adds a latch as the newest, or replaces one in its place. */
     void put(LatchRecord latch) {
-        Sequenced oldEntry = byName.get(latch.name());
+        SequencedLatch oldEntry = byName.get(latch.name());
         if (oldEntry == null) {
             lastSequence++;
         } else {
@@ -80,35 +80,35 @@ final class Latches {
         }
         byName.put(
                 latch.name(),
-                new Sequenced(latch, oldEntry == null ? lastSequence : oldEntry.sequence()));
+                new SequencedLatch(latch, oldEntry == null ? lastSequence : oldEntry.sequence()));
         index.add(latch.toEntry());
-        closedShares.add(latch.client(), latch.isOpen() ? 0 : 1);
+        closedLatchShares.add(latch.client(), latch.isOpen() ? 0 : 1);
         pinChanged(latch.name());
     }
 
     void remove(LockName name) {
-        Sequenced removed = byName.remove(name);
+        SequencedLatch removed = byName.remove(name);
         if (removed != null) {
             unindex(removed);
         }
     }
 
-    private void unindex(Sequenced entry) {
+    private void unindex(SequencedLatch entry) {
         LatchRecord latch = entry.latch();
         index.remove(latch.toEntry());
-        closedShares.add(latch.client(), latch.isOpen() ? 0 : -1);
-        evictionOrder.set(latch, entry.sequence(), false);
+        closedLatchShares.add(latch.client(), latch.isOpen() ? 0 : -1);
+        evictionOrder.setEvictable(latch, entry.sequence(), false);
     }
 
-    /** Must be called whenever a latch may have become pinned or unpinned. */
+    /** Re-evaluates whether the latch may be evicted. Must be called whenever the result of {@link #isPinned} may have changed. */
     void pinChanged(LockName name) {
-        Sequenced entry = byName.get(name);
+        SequencedLatch entry = byName.get(name);
         if (entry != null && entry.latch().isOpen()) {
-            evictionOrder.set(entry.latch(), entry.sequence(), !isPinned.test(name));
+            evictionOrder.setEvictable(entry.latch(), entry.sequence(), !isPinned.test(name));
         }
     }
 
     List<LatchRecord> snapshot() {
-        return byName.values().stream().map(Sequenced::latch).toList();
+        return byName.values().stream().map(SequencedLatch::latch).toList();
     }
 }

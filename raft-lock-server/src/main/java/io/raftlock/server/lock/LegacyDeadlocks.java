@@ -25,14 +25,14 @@ final class LegacyDeadlocks {
     private static final int MAX_STEPS = 10_000;
 
     private final Locks locks;
-    private final BlockedOwners blocked;
+    private final BlockedOwners blockedOwners;
     private int steps;
 
     /** The wait that is being checked. */
     private @Nullable Claim requester;
 
-    LegacyDeadlocks(Locks locks, BlockedOwners blocked) {
-        this.blocked = blocked;
+    LegacyDeadlocks(Locks locks, BlockedOwners blockedOwners) {
+        this.blockedOwners = blockedOwners;
         this.locks = locks;
     }
 
@@ -49,9 +49,9 @@ final class LegacyDeadlocks {
         boolean isCycle = false;
         while (!frontier.isEmpty()) {
             for (Link link : blockers(frontier.remove())) {
-                Owner owner = link.by().owner();
+                Owner owner = link.blocker().owner();
                 isCycle |= owner.equals(claim.owner());
-                Claim wait = stuckWaits.containsKey(owner) ? null : blocked.waitOf(owner);
+                Claim wait = stuckWaits.containsKey(owner) ? null : blockedOwners.waitOf(owner);
                 if (wait != null) {
                     stuckWaits.put(owner, wait);
                     frontier.add(wait);
@@ -63,7 +63,7 @@ final class LegacyDeadlocks {
         }
         boolean hasShrunk = true;
         while (hasShrunk) {
-            hasShrunk = stuckWaits.values().removeIf(wait -> canEnd(wait, stuckWaits));
+            hasShrunk = stuckWaits.values().removeIf(wait -> canBeGranted(wait, stuckWaits));
         }
         return steps < MAX_STEPS && stuckWaits.containsKey(claim.owner())
                 ? cycle(claim, stuckWaits)
@@ -78,12 +78,12 @@ final class LegacyDeadlocks {
             if (lock == null) {
                 continue;
             }
-            for (Grant hold : holds(lock)) {
+            for (Grant hold : holdsWithoutDeadline(lock)) {
                 if (!hold.claim().owner().equals(claim.owner())) {
                     blockers.add(new Link(name, hold.claim(), true));
                 }
             }
-            for (Claim ahead : ahead(claim, lock)) {
+            for (Claim ahead : waitersAhead(claim, lock)) {
                 blockers.add(new Link(name, ahead, false));
             }
         }
@@ -91,21 +91,21 @@ final class LegacyDeadlocks {
     }
 
     /** Whether the claim gets its locks once the owners that are not stuck have finished. */
-    private boolean canEnd(Claim claim, Map<Owner, Claim> stuckWaits) {
+    private boolean canBeGranted(Claim claim, Map<Owner, Claim> stuckWaits) {
         for (LockName name : claim.names()) {
             Lock lock = locks.find(name);
             if (lock == null) {
                 continue;
             }
             int stuckPermits = 0;
-            for (Grant hold : holds(lock)) {
+            for (Grant hold : holdsWithoutDeadline(lock)) {
                 Owner owner = hold.claim().owner();
                 if (!owner.equals(claim.owner()) && stuckWaits.containsKey(owner)) {
                     stuckPermits += hold.claim().lock().mode().permits();
                 }
             }
             if (stuckPermits + claim.lock().mode().permits() > lock.limit()
-                    || ahead(claim, lock).stream().anyMatch(stuckWaits::containsValue)) {
+                    || waitersAhead(claim, lock).stream().anyMatch(stuckWaits::containsValue)) {
                 return false;
             }
         }
@@ -113,35 +113,33 @@ final class LegacyDeadlocks {
     }
 
     /** Returns the holds that last until their owners release them. */
-    private List<Grant> holds(Lock lock) {
+    private List<Grant> holdsWithoutDeadline(Lock lock) {
         steps += lock.holdCount();
         return steps > MAX_STEPS
                 ? List.of()
                 : lock.grants().stream()
                         .filter(hold -> !hold.hasDeadline())
-                        .flatMap(this::attributeToUser)
+                        .flatMap(this::attributeToActualOwner)
                         .toList();
     }
 
-    /**
-     * Attributes the hold to the owner that is using it. Returns nothing if a recall can end it.
-     */
-    private Stream<Grant> attributeToUser(Grant hold) {
+    /** Attributes a cached hold to the blocked owner that is using it. If there is no such owner, returns an empty stream, because the client will release the lock on request. Other holds are returned unchanged. */
+    private Stream<Grant> attributeToActualOwner(Grant hold) {
         if (!hold.isCached()) {
             return Stream.of(hold);
         }
         Claim cachedClaim = hold.claim();
-        Claim user =
+        Claim ownerWait =
                 requester != null && requester.uses(cachedClaim)
                         ? requester
-                        : blocked.userOf(cachedClaim);
-        if (user == null) {
+                        : blockedOwners.waitOfOwnerUsing(cachedClaim);
+        if (ownerWait == null) {
             return Stream.empty();
         }
-        LockRequest userRequest = new LockRequest(cachedClaim.name(), user.lock().owner(), 0, "");
+        LockRequest ownerRequest = new LockRequest(cachedClaim.name(), ownerWait.lock().owner(), 0, "");
         return Stream.of(
                 new Grant(
-                        new Claim(cachedClaim.session(), cachedClaim.number(), userRequest),
+                        new Claim(cachedClaim.session(), cachedClaim.number(), ownerRequest),
                         hold.token(),
                         0));
     }
@@ -150,7 +148,7 @@ final class LegacyDeadlocks {
      * Returns the claims ahead in the queue that may never be granted. Waiters for a single mutex
      * can be skipped, because they wait for a holder that is already a blocker.
      */
-    private List<Claim> ahead(Claim claim, Lock lock) {
+    private List<Claim> waitersAhead(Claim claim, Lock lock) {
         if ((lock.kind() == LockMode.Kind.MUTEX && !lock.isAwaitedBySets())
                 || lock.isUpgrade(claim)) {
             return List.of();
@@ -160,7 +158,7 @@ final class LegacyDeadlocks {
             return List.of();
         }
         List<Claim> ahead = new ArrayList<>();
-        for (Claim waiter : lock.waiting()) {
+        for (Claim waiter : lock.waiters()) {
             if (waiter.equals(claim)) {
                 break;
             }
@@ -186,7 +184,7 @@ final class LegacyDeadlocks {
         blockers(claim).forEach(link -> frontier.add(new Path(null, link)));
         while (!frontier.isEmpty()) {
             Path path = frontier.remove();
-            Owner owner = path.link().by().owner();
+            Owner owner = path.link().blocker().owner();
             if (owner.equals(claim.owner())) {
                 return path.links();
             }

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
-/** The rules for bypassing a set in format 6, kept so that old logs replay unchanged. */
+/** The format 6 rules for letting a request bypass ("pass") a waiting lock set, kept so that old logs replay unchanged. Bypasses are allowed in <i>rounds</i>, separated by <i>pauses</i> that give the set a chance to be granted. {@link SetPassing} has the current rules. */
 final class LegacySetPasses {
     private static final long FIRST_PAUSE_MILLIS = 50;
     private static final long MAX_PAUSE_MILLIS = 3_600_000;
@@ -41,28 +41,28 @@ final class LegacySetPasses {
         this.reviewScheduler = reviewScheduler;
     }
 
-    /** Grants the waiters that {@code from} depends on and that may bypass a set. */
-    void review(LogPosition at, Claim from, WorkBudget.Search search) {
+    /** Follows the wait-for graph from the given claim, and grants each waiter that may bypass a set. */
+    void review(LogPosition at, Claim start, WorkBudget.Search search) {
         List<Claim> bypassingWaits = new ArrayList<>();
         Predicate<Claim> collectIfBypassing =
-                wait -> passes(at, wait, search) && bypassingWaits.add(wait);
+                wait -> tryBypass(at, wait, search) && bypassingWaits.add(wait);
         while (search.step()
-                && queues.isWaiting(from)
+                && queues.isWaiting(start)
                 && new WaitWalk(sessions, locks, search, Scope.SESSION)
-                        .finds(from, collectIfBypassing, hold -> false)) {
+                        .anyMatch(start, collectIfBypassing, hold -> false)) {
             claims.grantOutOfTurn(at, bypassingWaits.remove(0));
         }
     }
 
     /** Decides whether the claim bypasses the sets ahead of it, and if so updates their state. */
-    boolean passes(LogPosition at, Claim claim, WorkBudget.Search search) {
+    boolean tryBypass(LogPosition at, Claim claim, WorkBudget.Search search) {
         if (sessions.get(claim.session()).holdCount() == 0) {
             return false;
         }
         Set<Claim> sets = queues.setsAhead(claim, search);
         List<SetPass> newStates = new ArrayList<>();
         for (Claim set : sets) {
-            SetPass pass = afterPass(set, claim, claims.tokenAt(at), claims.clockMillis());
+            SetPass pass = stateAfterBypass(set, claim, claims.tokenAt(at), claims.clockMillis());
             // An owner in an untimed wait cannot release, so delaying it would not help the set.
             boolean isPaused = pass == null;
             if ((isPaused && !claim.isUntimed())
@@ -77,7 +77,7 @@ final class LegacySetPasses {
                 newStates.add(pass);
             }
         }
-        newStates.forEach(locks.passes()::put);
+        newStates.forEach(locks.setPasses()::put);
         return !sets.isEmpty();
     }
 
@@ -85,15 +85,14 @@ final class LegacySetPasses {
      * Returns the set's state after another bypass, or null if it may not be bypassed now.
      *
      * <p>Bypasses that cannot recur indefinitely are not counted: see {@link #isExempt}. Apart from
-     * those, a round allows one bypass per lock. If the set is still waiting after a pause, its
-     * blockers may need more, so a new round begins. The pause doubles each time, and so eventually
-     * outlasts holds that merely overlap.
+     * those, a round allows one bypass per lock. If the set is still waiting after a pause, the callers that block it may need more locks, so a new round begins. The pause doubles each time, and so eventually
+     * outlasts the holds of independent callers, which end without needing another lock.
      *
      * @param token the token that the bypassing claim would get
      */
-    private @Nullable SetPass afterPass(Claim set, Claim claim, long token, long clockMillis) {
-        SetPass oldState = locks.passes().of(set);
-        int requestedLocks = SetPasses.bits(set, claim);
+    private @Nullable SetPass stateAfterBypass(Claim set, Claim claim, long token, long clockMillis) {
+        SetPass oldState = locks.setPasses().of(set);
+        int requestedLocks = SetPasses.requestedLockMask(set, claim);
         long roundToken = oldState == null ? token : oldState.roundToken();
         int passedLocks = oldState == null ? 0 : oldState.passedLocks();
         long pauseMillis = oldState == null ? FIRST_PAUSE_MILLIS : oldState.pauseMillis();
@@ -114,15 +113,12 @@ final class LegacySetPasses {
 
     /** Returns when the next round can begin for a set that may not be bypassed now. */
     private long nextRoundMillis(Claim set) {
-        SetPass pass = Objects.requireNonNull(locks.passes().of(set));
+        SetPass pass = Objects.requireNonNull(locks.setPasses().of(set));
         return pass.lastPassMillis() + pass.pauseMillis();
     }
 
     /**
-     * Whether a bypass is exempt from the round's limit. It is exempt if an earlier waiter or a
-     * hold from before the round blocks the set anyway, or if the requested locks sort after a held
-     * lock of the set. The latter cannot recur indefinitely, and suffices for callers that lock in
-     * name order.
+     * Whether a bypass is exempt from the round's limit. There are two cases: <ul><li>The set is blocked anyway, by an earlier waiter or by a hold from before the round. <li>The requested locks sort after one of the set's locks that is held. Such bypasses cannot recur indefinitely, and they let callers that lock in name order finish.</ul>
      */
     private boolean isExempt(Claim set, int requestedLocks, long roundToken) {
         List<LockName> names = set.names();
@@ -134,18 +130,18 @@ final class LegacySetPasses {
             if (!set.equals(lock.head()) || (hold != null && hold.token() < roundToken)) {
                 return true;
             }
-            firstHeld = hold == null ? firstHeld : first(firstHeld, lock.name());
+            firstHeld = hold == null ? firstHeld : minName(firstHeld, lock.name());
             firstRequested =
                     (requestedLocks & (1 << at)) == 0
                             ? firstRequested
-                            : first(firstRequested, lock.name());
+                            : minName(firstRequested, lock.name());
         }
         return firstHeld != null
                 && firstRequested != null
                 && firstHeld.compareTo(firstRequested) < 0;
     }
 
-    private static LockName first(@Nullable LockName one, LockName other) {
+    private static LockName minName(@Nullable LockName one, LockName other) {
         return one != null && one.compareTo(other) < 0 ? one : other;
     }
 }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * A lock with its holds and its queue. It exists only while it is held or awaited. A free lock has
- * waiters only if it is a closed latch, a lock set heads its queue, or the waiters' grants are
+ * waiters only if it is a latch that has not reached zero, a lock set heads its queue, or the waiters' grants are
  * {@link Deferred deferred} to a later entry.
  *
  * <p>Instances are shared with snapshots, so each change returns a new version. Only the queue and
@@ -31,7 +31,7 @@ final class Lock {
      */
     private final @Nullable Grant grant;
 
-    /** The holds of other kinds; null for a mutex. */
+    /** The holds of a read-write lock, semaphore or latch; null for a mutex. */
     private final @Nullable SharedHolds holds;
 
     /** Null if nobody waits, as for most locks. */
@@ -122,7 +122,7 @@ final class Lock {
     }
 
     /** Returns expired holds that were granted with this token, oldest first. */
-    List<Grant> expired(long token, long clockMillis, int most) {
+    List<Grant> expiredHolds(long token, long clockMillis, int most) {
         if (holds != null) {
             return holds.index().withToken(token, clockMillis, most);
         }
@@ -131,7 +131,7 @@ final class Lock {
                 : List.of();
     }
 
-    /** Returns holds that have this token, as their own or as a spare one. */
+    /** Returns holds whose fencing token or {@link SpareTokens} match the given token. */
     List<Grant> withToken(long token, int most) {
         if (holds != null) {
             return holds.index().withToken(token, Long.MAX_VALUE, most);
@@ -217,8 +217,8 @@ final class Lock {
      */
     @Nullable ErrorCode refusalFor(Claim claim, boolean isResized) {
         LockMode mode = claim.lock().mode();
-        boolean isLimitKnown = isResized || mode.kind() == LockMode.Kind.LATCH;
-        if (mode.kind() != kind() || (mode.limit() != limit() && !isLimitKnown)) {
+        boolean ignoresDeclaredLimit = isResized || mode.kind() == LockMode.Kind.LATCH;
+        if (mode.kind() != kind() || (mode.limit() != limit() && !ignoresDeclaredLimit)) {
             return ErrorCode.WRONG_KIND;
         }
         Owner owner = claim.owner();
@@ -297,14 +297,14 @@ final class Lock {
     }
 
     /** Returns the waiter that can hold the lock now, or null if there is none. */
-    @Nullable Claim next() {
+    @Nullable Claim grantableWaiter() {
         Claim next = head();
         return next != null && fits(next) ? next : null;
     }
 
-    /** See {@link FairQueue#above}. */
+    /** See {@link FairQueue#waitingForMoreThan}. */
     List<Claim> waitingForMoreThan(int permits) {
-        return waiters == null ? List.of() : waiters.above(permits);
+        return waiters == null ? List.of() : waiters.waitingForMoreThan(permits);
     }
 
     /** See {@link FairQueue#hasUntimedAhead}. */
@@ -313,12 +313,12 @@ final class Lock {
     }
 
     /** Returns all waiters in order, starting with any pending upgrade. */
-    List<Claim> waiting() {
-        return waiting(Integer.MAX_VALUE);
+    List<Claim> waiters() {
+        return waiters(Integer.MAX_VALUE);
     }
 
     /** Returns the first waiters. */
-    List<Claim> waiting(int most) {
+    List<Claim> waiters(int most) {
         List<Claim> queue = waiters == null ? List.of() : waiters.first(most);
         Claim upgrade = upgrade();
         if (upgrade == null) {
@@ -355,7 +355,7 @@ final class Lock {
     }
 
     /** Returns the lock with a hold added or replaced. */
-    Lock hold(Grant newHold, long generation) {
+    Lock withHold(Grant newHold, long generation) {
         return holds == null
                 ? with(newHold, null, waiters)
                 : with(null, holds.with(newHold, generation), waiters);
@@ -377,7 +377,8 @@ final class Lock {
                 : releasedLock.dequeue(upgrade, generation).enqueue(upgrade, generation);
     }
 
-    /** Returns the semaphore with the given number of permits. */
+    /** Returns the lock with the given total number of permits.
+ * @param isInherited see {@link LockRecord#inheritedLimit} */
     Lock resize(int limit, boolean isInherited) {
         return holds == null ? this : with(null, holds.withLimit(limit, isInherited), waiters);
     }
@@ -394,6 +395,6 @@ final class Lock {
 
     LockRecord toRecord() {
         return new LockRecord(
-                name, grants(), waiting(), holds == null ? 0 : holds.inheritedLimit());
+                name, grants(), waiters(), holds == null ? 0 : holds.inheritedLimit());
     }
 }

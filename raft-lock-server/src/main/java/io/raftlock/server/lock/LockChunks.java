@@ -5,16 +5,14 @@ import java.util.List;
 
 /**
  * All locks in the order in which they were added, in chunks, so that a snapshot copies only one
- * reference for each chunk. Chunks that have become sparse are merged: there is at most one for
- * every sixteen locks, whichever locks are left.
+ * reference for each chunk. Chunks that have become sparse are merged: no matter which locks are removed, there is at most one chunk for every sixteen locks.
  */
 final class LockChunks {
     /** Non-empty chunks, sorted by sequence number. */
     private final List<LockChunk> chunks = new ArrayList<>();
 
     /**
-     * The locks after those in chunks, too few for a chunk of their own. Not shared with snapshots,
-     * so they change cheaply: most locks are not held for long.
+     * The newest locks, which do not fill a chunk yet. Snapshots do not share this list, so it is cheap to modify. That matters because most locks are held only briefly.
      */
     private final List<Lock> tail = new ArrayList<>(LockChunk.MAX_LOCKS);
 
@@ -98,7 +96,7 @@ final class LockChunks {
     }
 
     /**
-     * Copies the locks after this sequence number, which need not be in use, and returns how many
+     * Copies the locks after this sequence number, which need not belong to an existing lock, and returns how many
      * were copied.
      */
     int copyAfter(long sequence, Lock[] destination) {

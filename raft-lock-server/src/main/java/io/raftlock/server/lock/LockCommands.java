@@ -23,8 +23,8 @@ final class LockCommands {
     private final Quotas quotas;
     private final Claims claims;
     private final Waits waits;
-    private final SetPassing passing;
-    private final StoredCommands stored;
+    private final SetPassing setPassing;
+    private final StoredCommands storedCommands;
     private final ReservationCommands reservations;
     private final KeyCommands keys;
     private final Rules rules;
@@ -38,7 +38,7 @@ final class LockCommands {
             Quotas quotas,
             Claims claims,
             Waits waits,
-            SetPassing passing,
+            SetPassing setPassing,
             Rules rules) {
         this.locks = locks;
         availability = new Availability(locks);
@@ -46,9 +46,9 @@ final class LockCommands {
         this.quotas = quotas;
         this.claims = claims;
         this.waits = waits;
-        this.passing = passing;
+        this.setPassing = setPassing;
         this.rules = rules;
-        stored = new StoredCommands(locks, quotas, claims, waits, rules);
+        storedCommands = new StoredCommands(locks, quotas, claims, waits, rules);
         reservations = new ReservationCommands(locks, quotas, claims, rules);
         keys = new KeyCommands(locks, quotas, claims, rules);
     }
@@ -58,7 +58,7 @@ final class LockCommands {
     }
 
     StoredCommands stored() {
-        return stored;
+        return storedCommands;
     }
 
     /** Prepares for the next entry, whose commands add to these notices. */
@@ -76,19 +76,20 @@ final class LockCommands {
             case RELEASE -> release(at, session, (Request.Release) request);
             case EXTEND_HOLD -> extendHold(session, (Request.ExtendHold) request);
             case DETACH_HOLD -> reservations.detach(session, (Request.DetachHold) request);
+            // Turns a reservation back into a session's hold.
             case TAKE_UP -> reservations.takeUp(at, session, (Request.TakeUp) request);
             case RENEW_TOKENS -> renewTokens(session, (Request.RenewTokens) request);
             case RESIZE -> {
                 endExpired(at, command.used());
-                yield stored.resize(at, session, (Request.ResizeWithLifetime) request);
+                yield storedCommands.resize(at, session, (Request.ResizeWithLifetime) request);
             }
             case COUNT_DOWN -> {
                 endExpired(at, command.used());
-                yield stored.countDown(at, session, (Request.CountDownWithLifetime) request);
+                yield storedCommands.countDown(at, session, (Request.CountDownWithLifetime) request);
             }
             case DELETE -> {
                 endExpired(at, command.used());
-                yield stored.delete(at, (Request.Delete) request);
+                yield storedCommands.delete(at, (Request.Delete) request);
             }
             case TRANSACT -> {
                 KeyTransaction transaction = ((Request.Transact) request).transaction();
@@ -97,7 +98,7 @@ final class LockCommands {
                 recalls.recall(keysToCreate, notices);
                 List<LockName> bypassedLocks = new ArrayList<>(0);
                 for (LockName name : keysToCreate) {
-                    if (passing.passes(at, (Request.Transact) request, name)) {
+                    if (setPassing.tryBypass(at, (Request.Transact) request, name)) {
                         bypassedLocks.add(name);
                     }
                 }
@@ -110,7 +111,7 @@ final class LockCommands {
     private void endExpired(LogPosition at, List<LockName> names) {
         if (rules.expiresHoldsOnAccess()) {
             for (LockName name : names) {
-                stored.expire(at, name);
+                storedCommands.expire(at, name);
                 claims.expireOverdue(at, name);
             }
         }
@@ -127,9 +128,9 @@ final class LockCommands {
                 isUncontended ? acquire.lock() : locks.sharingName(acquire.lock());
         Claim claim = new Claim(session.id(), acquire.number(), lockRequest, extras);
         endExpired(at, claim.names());
-        Outcome overQuota = quotas.refusalForLocks(session, claim);
-        if (overQuota != null) {
-            return overQuota;
+        Outcome quotaRefusal = quotas.refusalForLocks(session, claim);
+        if (quotaRefusal != null) {
+            return quotaRefusal;
         }
         if (isUncontended) {
             return grantAtOnce(at, session, claim);
@@ -137,7 +138,7 @@ final class LockCommands {
         recalls.recall(acquire.lock().names(), notices);
         ErrorCode refusal = availability.refusalFor(claim);
         if (refusal == null && acquire.lock().mode().kind() == LockMode.Kind.LATCH) {
-            refusal = stored.refusalForLatch(claim.name(), acquire.lock().mode().limit());
+            refusal = storedCommands.refusalForLatch(claim.name(), acquire.lock().mode().limit());
         }
         if (refusal == null && wasOwnerJustGranted(at, claim)) {
             refusal = ErrorCode.ALREADY_HELD;
@@ -150,15 +151,14 @@ final class LockCommands {
             return sizeRefusal;
         }
         if (availability.admits(claim)
-                || (rules.letsHoldersPassSets() && passing.passes(at, claim))) {
+                || (rules.letsHoldersBypassSets() && setPassing.tryBypass(at, claim))) {
             return grantAtOnce(at, session, claim);
         }
-        return waitFor(session, claim, acquire.queue());
+        return enqueueOrRefuse(session, claim, acquire.queue());
     }
 
     /**
-     * Whether this command has granted a wait of the same owner, by ending an expired hold. An
-     * owner's read hold and write hold must not share a token, or a release could not tell them
+     * Whether the current command has already granted this lock to the claim's owner. That happens if the command ended an expired hold for which the owner was queued. An owner's read hold and write hold must not share a token, or a release could not tell them
      * apart.
      */
     private boolean wasOwnerJustGranted(LogPosition at, Claim claim) {
@@ -173,7 +173,7 @@ final class LockCommands {
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
     }
 
-    private Outcome waitFor(Session session, Claim claim, boolean mayQueue) {
+    private Outcome enqueueOrRefuse(Session session, Claim claim, boolean mayQueue) {
         if (!mayQueue) {
             claims.reports().failed(claim);
             return new Outcome.Refused(ErrorCode.NOT_AVAILABLE);
@@ -181,9 +181,9 @@ final class LockCommands {
         if (availability.isFull(claim)) {
             return new Outcome.Refused(ErrorCode.QUEUE_FULL);
         }
-        Outcome overQuota = quotas.refusalForWait(session, claim);
-        if (overQuota != null) {
-            return overQuota;
+        Outcome quotaRefusal = quotas.refusalForWait(session, claim);
+        if (quotaRefusal != null) {
+            return quotaRefusal;
         }
         Outcome deadlock = waits.refusalForWait(session, claim);
         if (deadlock != null) {
@@ -197,7 +197,7 @@ final class LockCommands {
         Outcome.Refused cancelled = new Outcome.Refused(ErrorCode.CANCELLED);
         Claim claim = session.claim(cancel.acquireNumber());
         if (claim == null) {
-            // If the acquire has yet to arrive, it will find this answer and take nothing.
+            // If the acquire has yet to arrive, it will get this answer and have no effect.
             if (session.requests().answerTo(cancel.acquireNumber()) == null) {
                 session.requests().put(cancel.acquireNumber(), cancelled);
             }
@@ -229,7 +229,7 @@ final class LockCommands {
         if (hold == null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
-        recalls.offerTokens(hold.claim());
+        recalls.requestSpareTokens(hold.claim());
         return new Outcome.Granted(hold.token(), hold.deadlineMillis());
     }
 
@@ -241,11 +241,11 @@ final class LockCommands {
         if (hold == null || hold.isExpired(clockMillis)) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
-        Recall forced = session.recalls().forced(hold.claim().number());
+        Recall forced = session.recalls().forcedRecall(hold.claim().number());
         // A cached hold can outlast the deadline of its forced release.
         long latestMillis =
                 forced == null ? Long.MAX_VALUE : Math.max(clockMillis, forced.deadlineMillis());
-        Grant extendedHold = hold.until(Math.min(latestMillis, clockMillis + extend.holdMillis()));
+        Grant extendedHold = hold.withDeadline(Math.min(latestMillis, clockMillis + extend.holdMillis()));
         locks.replace(hold, extendedHold);
         return new Outcome.Granted(extendedHold.token(), extendedHold.deadlineMillis());
     }

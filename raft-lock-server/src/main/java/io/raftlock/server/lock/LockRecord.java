@@ -10,9 +10,7 @@ import java.util.List;
  *
  * @param holds the holds, oldest first; a mutex has one, or none if a lock set waits for it
  * @param waiters the waiters in the order of the queue
- * @param inheritedLimit the permit count of a semaphore that has stayed in use since its {@link
- *     SemaphoreLimit} was deleted; otherwise 0. It must be stored because the claims may declare
- *     different counts
+ * @param inheritedLimit the permit count that a semaphore inherited from its oldest claim when its {@link SemaphoreLimit} was deleted; otherwise 0. It applies while the semaphore stays in use, and must be stored because the claims may declare different counts
  */
 public record LockRecord(
         LockName name, List<Grant> holds, List<Claim> waiters, int inheritedLimit) {
@@ -30,7 +28,7 @@ public record LockRecord(
         return holds.get(0);
     }
 
-    /** Returns the mode of one of the claims. All agree on the kind. */
+    /** Returns the mode of one of the claims. All claims have the same lock kind. */
     public LockMode mode() {
         Claim claim = holds.isEmpty() ? waiters.get(0) : holds.get(0).claim();
         return claim.lock().mode();

@@ -15,13 +15,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/**
- * Reads consecutive locks for one page of a listing. A read of the state keeps entries from being
- * applied, and most of the work is fetching locks from memory. The scan therefore has three steps.
- * A short read copies references to the locks. Held mutexes without waiters, which are immutable,
- * are then examined without blocking the state machine. A second read fetches their clients and
- * summarizes the other locks. Not thread-safe.
- */
+/** Reads consecutive locks for one page of a listing. Not thread-safe. <p>No log entry can be applied while the state is being read, and most of a scan's time goes into fetching locks from memory. To keep the reads short, the scan has three steps: <ol><li>A first read copies references to the locks. <li>Held mutexes without waiters, which are immutable, are examined without blocking the state machine. <li>A second read fetches the clients that hold those mutexes, and summarizes the other locks.</ol> */
 public final class LockScan {
     /** Roughly the number of locks that fit into a response. */
     static final int MAX_LOCKS = 512;
@@ -79,7 +73,7 @@ public final class LockScan {
             }
         }
         for (Map.Entry<Lock, Optional<LockSummary>> lock : rereadSummaries.entrySet()) {
-            lock.setValue(inventory.current(lock.getKey()));
+            lock.setValue(inventory.currentSummary(lock.getKey()));
         }
     }
 
@@ -105,6 +99,6 @@ public final class LockScan {
         }
         Grant hold = Objects.requireNonNull(lock.uncontendedGrant());
         ClientMetadata client = Objects.requireNonNull(clients.get(hold.claim().session()));
-        return Optional.of(Inventory.row(lock, List.of(Inventory.party(hold, client))));
+        return Optional.of(Inventory.listingRow(lock, List.of(Inventory.party(hold, client))));
     }
 }

@@ -31,7 +31,7 @@ public final class LockStateMachine {
     private final Availability availability;
     private final Recalls recalls;
     private final Waits waits;
-    private final SetPassing passing;
+    private final SetPassing setPassing;
     private final Quotas quotas;
     private final Inventory inventory;
     private final HoldReports reports;
@@ -74,8 +74,8 @@ public final class LockStateMachine {
         quotas = new Quotas(from.quotas(), sessions, locks);
         claims = new Claims(sessions, locks, recalls, budget, rules, epoch, reports);
         waits = new Waits(sessions, locks, claims, budget, rules);
-        passing = new SetPassing(sessions, locks, claims, budget, rules, from.deferred());
-        lockCommands = new LockCommands(locks, recalls, quotas, claims, waits, passing, rules);
+        setPassing = new SetPassing(sessions, locks, claims, budget, rules, from.deferred());
+        lockCommands = new LockCommands(locks, recalls, quotas, claims, waits, setPassing, rules);
         appliedIndex = from.appliedIndex();
         clockMillis = from.clockMillis();
         membership = from.membership();
@@ -84,7 +84,7 @@ public final class LockStateMachine {
         inventory = new Inventory(sessions, locks, access);
         for (SessionRecord saved : from.sessions()) {
             String client = access.clientName(saved.user(), saved.metadata());
-            sessions.add(new Session(saved, sessions.join(client), sessions.blocked()));
+            sessions.add(new Session(saved, sessions.countNewSession(client), sessions.blockedOwners()));
         }
         from.limits().forEach(locks.limits()::put);
         from.latches().forEach(locks.latches()::put);
@@ -96,12 +96,12 @@ public final class LockStateMachine {
     private void restore(LockRecord saved) {
         locks.restore(saved);
         for (Grant hold : saved.holds()) {
-            if (!hold.isReservation() && Locks.isCounted(hold.claim(), saved.name())) {
+            if (!hold.isReservation() && Locks.isCountedUnder(hold.claim(), saved.name())) {
                 sessions.get(hold.claim().session()).addHold(hold.claim());
             }
         }
         for (Claim waiter : saved.waiters()) {
-            if (Locks.isCounted(waiter, saved.name())) {
+            if (Locks.isCountedUnder(waiter, saved.name())) {
                 sessions.get(waiter.session()).addWait(waiter);
             }
         }
@@ -125,7 +125,7 @@ public final class LockStateMachine {
             budget.beginCommand();
             outcomes.add(apply(at, command));
             reports.endCommand();
-            passing.afterCommand(at);
+            setPassing.afterCommand(at);
         }
         long firstSpare = epoch.numberAt(LogPosition.of(index, 0)) + outcomes.size();
         recalls.entryEnded(
@@ -195,7 +195,7 @@ public final class LockStateMachine {
         return appliedIndex;
     }
 
-    /** The cluster clock, in milliseconds: the highest stamp applied. */
+    /** The cluster clock, in milliseconds: the highest timestamp of any applied entry. */
     public long clockMillis() {
         return clockMillis;
     }
@@ -217,7 +217,7 @@ public final class LockStateMachine {
                 locks.latches().snapshot(),
                 sessions.snapshot(),
                 locks.snapshot(),
-                passing.snapshot(List.copyOf(locks.deferred())),
+                setPassing.snapshot(List.copyOf(locks.deferred())),
                 keyLimits());
     }
 
@@ -280,7 +280,7 @@ public final class LockStateMachine {
         return reports;
     }
 
-    /** Returns the recalls that a keep-alive repeats; see {@link SessionRecalls#toTell}. */
+    /** Returns the session's {@linkplain Recall recalls} to include in a keep-alive response; see {@link SessionRecalls#toTell}. */
     public List<Recall> recalls(SessionId id, long turn) {
         return recalls(id, turn, SessionRecalls.MAX_PER_KEEP_ALIVE);
     }
@@ -291,7 +291,7 @@ public final class LockStateMachine {
         return session == null ? List.of() : session.recalls().toTell(turn, pageSize);
     }
 
-    /** Returns the spare tokens of a current hold; none once it is recalled. */
+    /** Returns the {@link SpareTokens} of a cached hold; none once the hold has been recalled. */
     public SpareTokens spareTokens(Grant hold) {
         Claim claim = hold.claim();
         return hold.isCached() && sessions.get(claim.session()).recalls().of(claim.number()) == null
@@ -299,16 +299,12 @@ public final class LockStateMachine {
                 : SpareTokens.NONE;
     }
 
-    /**
-     * Returns the spare tokens for the push that grants a hold. A proxy, which waits on behalf of a
-     * client's local queue, gets them even if the hold is recalled, unless the recall is a forced
-     * release. The recall is then pushed with the grant.
-     */
+    /** Returns the spare tokens to include when a grant is pushed to a waiting client. <p>This differs from {@link #spareTokens} only for a {@linkplain Claim#isProxy proxy}, which waits on behalf of a client's local queue. A proxy gets its tokens even if the hold has been recalled, and the recall is pushed with the grant. It gets none after a forced release. */
     public SpareTokens spareTokensToPush(Grant hold) {
         Claim claim = hold.claim();
         return claim.isProxy()
                         && hold.isCached()
-                        && sessions.get(claim.session()).recalls().forced(claim.number()) == null
+                        && sessions.get(claim.session()).recalls().forcedRecall(claim.number()) == null
                 ? hold.spare()
                 : spareTokens(hold);
     }
@@ -349,10 +345,10 @@ public final class LockStateMachine {
             return false;
         }
         if (request instanceof Request.Transact transact) {
-            return lockCommands.keys().mayTake(transact.transaction());
+            return lockCommands.keys().mayCreateKey(transact.transaction());
         }
         if (request instanceof Request.CountDownWithLifetime countDown) {
-            return (countDown.by() > 0 || !rules.storesOnlyWhatWasWritten())
+            return (countDown.by() > 0 || !rules.usesFormat6StorageRules())
                     && !locks.latches().has(countDown.name());
         }
         return request instanceof Request.ResizeWithLifetime resize
@@ -378,7 +374,7 @@ public final class LockStateMachine {
         return locks.totals().waiterCount();
     }
 
-    /** Whether any deadline is pending on the cluster clock, so that an idle log needs stamps. */
+    /** Whether any deadline is pending on the cluster clock. If so, an idle leader must propose {@link Command.Stamp} commands to advance that clock. */
     public boolean hasDeadlines() {
         return !locks.totals().deadlines().isEmpty()
                 || locks.totals().stored().hasDeadlines()
@@ -390,7 +386,7 @@ public final class LockStateMachine {
     public boolean hasDeferredWork(long clockMillis) {
         return !locks.deferred().isEmpty()
                 || locks.totals().stored().firstExpired(clockMillis) != null
-                || (rules.letsHoldersPassSets() && passing.isReviewDue(clockMillis));
+                || (rules.letsHoldersBypassSets() && setPassing.isReviewDue(clockMillis));
     }
 
     /** Whether the cluster is in its restore grace period, and so opens no sessions. */
@@ -420,12 +416,12 @@ public final class LockStateMachine {
 
     /** Whether a session with this id can only have been opened before a restore. */
     public boolean isFromBeforeRestore(SessionId id) {
-        return epoch.isEarlier(id);
+        return epoch.isFromEarlierEpoch(id);
     }
 
     /** Returns commands that end holds whose deadline has passed, up to the limit. */
     public List<Command.ExpireHold> overdueHolds(long clockMillis, int limit) {
-        return locks.overdue(clockMillis, limit);
+        return locks.overdueExpiries(clockMillis, limit);
     }
 
     /** Returns the position of the session's last command, or empty if it is not open. */
@@ -525,8 +521,8 @@ public final class LockStateMachine {
     private Outcome doDeferredWork(LogPosition at) {
         claims.admitDeferred(at);
         lockCommands.stored().expireSome(at, budget);
-        if (rules.letsHoldersPassSets()) {
-            passing.reviewIfDue(at);
+        if (rules.letsHoldersBypassSets()) {
+            setPassing.reviewIfDue(at);
         }
         return new Outcome.Done();
     }
@@ -535,13 +531,13 @@ public final class LockStateMachine {
         if (raise.format() <= rules.format()) {
             return new Outcome.Overtaken();
         }
-        boolean wasFormat6 = rules.isFormat6();
-        if (!rules.passesSetsByCaller()) {
-            // Format 7 interprets these records differently from format 6.
-            locks.passes().clear();
+        boolean wasAtLeastFormat6 = rules.isAtLeastFormat6();
+        if (!rules.bypassesSetsByCaller()) {
+            // Format 7 interprets SetPass records differently from format 6.
+            locks.setPasses().clear();
         }
         rules.raise(raise.format());
-        if (rules.isFormat6() && !wasFormat6) {
+        if (rules.isAtLeastFormat6() && !wasAtLeastFormat6) {
             Format6Migration.run(at, locks, claims, waits);
         }
         return new Outcome.Done();

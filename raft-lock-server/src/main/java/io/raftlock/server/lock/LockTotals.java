@@ -44,7 +44,7 @@ final class LockTotals {
         return stored;
     }
 
-    void addLocks(Lock lock, int delta) {
+    void adjustLockCount(Lock lock, int delta) {
         prefixes.add(lock.name(), Quota.Resource.LOCKS, delta);
         footprint.add(delta * Footprint.ofLock(lock));
     }
@@ -70,13 +70,13 @@ final class LockTotals {
     /**
      * Counts a new waiter.
      *
-     * @param canonicalName maps a name to the instance that its lock uses
+     * @param canonicalName maps a name to the equal instance in the lock table, so that no copy is retained
      */
     void waitBegan(Claim claim, UnaryOperator<LockName> canonicalName) {
         waiterCount++;
         footprint.add(Footprint.ofWait(claim));
         for (LockName name : claim.names()) {
-            footprint.add(queues.joined(canonicalName.apply(name)) ? Footprint.QUEUE_BYTES : 0);
+            footprint.add(queues.addWaiter(canonicalName.apply(name)) ? Footprint.QUEUE_BYTES : 0);
             prefixes.add(name, Quota.Resource.WAITERS, 1);
         }
     }
@@ -85,7 +85,7 @@ final class LockTotals {
         waiterCount--;
         footprint.add(-Footprint.ofWait(claim));
         for (LockName name : claim.names()) {
-            footprint.add(queues.left(name) ? -Footprint.QUEUE_BYTES : 0);
+            footprint.add(queues.removeWaiter(name) ? -Footprint.QUEUE_BYTES : 0);
             prefixes.add(name, Quota.Resource.WAITERS, -1);
         }
     }

@@ -25,20 +25,20 @@ import java.util.stream.Stream;
 final class Locks {
     private final LinkedHashMap<LockName, Lock> byName = new LinkedHashMap<>();
     private final LockChunks inOrder = new LockChunks();
-    private final SetPasses passes = new SetPasses();
+    private final SetPasses setPasses = new SetPasses();
     private final AwaitedDeadlines awaitedDeadlines = new AwaitedDeadlines();
     private final LockTotals totals;
     private final SemaphoreLimits limits;
     private final Latches latches;
     private final Rules rules;
 
-    /** Mutexes with several waiters that stay free because a blocked set heads the queue. */
-    private final TreeSet<LockName> keptFree = new TreeSet<>();
+    /** Mutexes with several waiters that stay free because the first waiter is a lock set that is still waiting for another lock. */
+    private final TreeSet<LockName> keptFreeLocks = new TreeSet<>();
 
     /** Waiters that the current command may have put into a wait cycle with a lock set. */
-    private final List<Claim> newlyBlocked = new ArrayList<>();
+    private final List<Claim> newlyBlockedWaiters = new ArrayList<>();
 
-    /** See {@link Deferred#admissions}. */
+    /** The locks with waiters left for a later entry to grant; see {@link Deferred#admissions}. */
     private final LinkedHashSet<LockName> deferred = new LinkedHashSet<>();
 
     private int freeCount;
@@ -46,7 +46,7 @@ final class Locks {
     /** Rises with each snapshot; see {@link FairQueue}. */
     private long generation;
 
-    /** Grants waiters. */
+    /** Creates the grant for a waiter whose turn has come. */
     interface Admission {
         /** Returns the waiter's grant, or null if it has to wait for a later entry. */
         @Nullable Grant grant(Claim waiter);
@@ -61,7 +61,7 @@ final class Locks {
                 new Latches(
                         capacity.latches(),
                         stored,
-                        name -> rules.storesOnlyWhatWasWritten() && byName.containsKey(name));
+                        name -> rules.usesFormat6StorageRules() && byName.containsKey(name));
     }
 
     int heldCount() {
@@ -73,7 +73,7 @@ final class Locks {
     }
 
     /** Starts tracking quota usage under the prefix. */
-    void countUnder(String prefix) {
+    void trackPrefix(String prefix) {
         totals.prefixes().watch(prefix, byName.values(), totals.stored());
     }
 
@@ -83,32 +83,32 @@ final class Locks {
     }
 
     /** Returns commands that expire overdue holds, starting with locks that have waiters. */
-    List<Command.ExpireHold> overdue(long clockMillis, int limit) {
+    List<Command.ExpireHold> overdueExpiries(long clockMillis, int limit) {
         return Stream.concat(
-                        awaitedDeadlines.overdue(clockMillis).limit(limit),
-                        totals.deadlines().overdue(clockMillis, limit).stream())
+                        awaitedDeadlines.overdueExpiries(clockMillis).limit(limit),
+                        totals.deadlines().overdueExpiries(clockMillis, limit).stream())
                 .distinct()
                 .limit(limit)
                 .toList();
     }
 
-    SetPasses passes() {
-        return passes;
+    SetPasses setPasses() {
+        return setPasses;
     }
 
-    NavigableSet<LockName> keptFree() {
-        return keptFree;
+    NavigableSet<LockName> keptFreeLocks() {
+        return keptFreeLocks;
     }
 
     /**
      * Returns the waiters that may have entered a wait cycle with a lock set since the last call.
      */
-    List<Claim> takeNewlyBlocked() {
-        if (newlyBlocked.isEmpty()) {
+    List<Claim> drainNewlyBlockedWaiters() {
+        if (newlyBlockedWaiters.isEmpty()) {
             return List.of();
         }
-        List<Claim> waiters = List.copyOf(newlyBlocked);
-        newlyBlocked.clear();
+        List<Claim> waiters = List.copyOf(newlyBlockedWaiters);
+        newlyBlockedWaiters.clear();
         return waiters;
     }
 
@@ -181,7 +181,7 @@ final class Locks {
                         request.terms());
     }
 
-    private LockName sharedName(LockName name) {
+    private LockName canonicalName(LockName name) {
         Lock lock = byName.get(name);
         return lock == null ? name : lock.name();
     }
@@ -194,11 +194,11 @@ final class Locks {
         for (LockName name : grant.claim().names()) {
             Lock lock = byName.get(name);
             if (lock != null) {
-                replace(lock, lock.hold(grant, generation));
+                replace(lock, lock.withHold(grant, generation));
             } else if (grant.claim().lock().mode().kind() == LockMode.Kind.MUTEX) {
                 add(new Lock(inOrder.nextSequence(), name, grant));
             } else {
-                add(newFreeLock(name, grant.claim()).hold(grant, generation));
+                add(newFreeLock(name, grant.claim()).withHold(grant, generation));
             }
         }
     }
@@ -207,9 +207,9 @@ final class Locks {
         inOrder.add(lock);
         byName.put(lock.name(), lock);
         freeCount += lock.isFree() ? 1 : 0;
-        trackKeptFree(lock);
+        trackKeptFreeLock(lock);
         awaitedDeadlines.changed(lock);
-        count(lock, 1);
+        updateTotals(lock, 1);
     }
 
     private void remove(Lock lock) {
@@ -217,21 +217,21 @@ final class Locks {
         awaitedDeadlines.remove(lock.name());
         byName.remove(lock.name());
         freeCount -= lock.isFree() ? 1 : 0;
-        count(lock, -1);
+        updateTotals(lock, -1);
     }
 
-    private void count(Lock lock, int delta) {
-        totals.addLocks(lock, delta);
+    private void updateTotals(Lock lock, int delta) {
+        totals.adjustLockCount(lock, delta);
         if (lock.kind() == LockMode.Kind.LATCH) {
             latches.pinChanged(lock.name());
         }
     }
 
-    private void trackKeptFree(Lock lock) {
+    private void trackKeptFreeLock(Lock lock) {
         if (lock.isFree() && lock.kind() == LockMode.Kind.MUTEX && lock.waiterCount() > 1) {
-            keptFree.add(lock.name());
-        } else if (!keptFree.isEmpty()) {
-            keptFree.remove(lock.name());
+            keptFreeLocks.add(lock.name());
+        } else if (!keptFreeLocks.isEmpty()) {
+            keptFreeLocks.remove(lock.name());
         }
     }
 
@@ -251,17 +251,17 @@ final class Locks {
      * Replaces a hold, for example to change its deadline or to convert it to or from a
      * reservation.
      */
-    void replace(Grant before, Grant after) {
-        totals.holdEnded(before);
-        totals.holdBegan(after);
-        for (LockName name : before.claim().names()) {
+    void replace(Grant oldHold, Grant newHold) {
+        totals.holdEnded(oldHold);
+        totals.holdBegan(newHold);
+        for (LockName name : oldHold.claim().names()) {
             Lock lock = get(name);
-            replace(lock, lock.hold(after, generation));
+            replace(lock, lock.withHold(newHold, generation));
         }
     }
 
     /**
-     * Enqueues the claim, and returns its 1-based position; for a set, the highest in any queue.
+     * Enqueues the claim, and returns its 1-based position; for a lock set, its highest position in any queue.
      */
     int enqueue(Claim claim) {
         int position = 0;
@@ -275,7 +275,7 @@ final class Locks {
             replace(lock, updatedLock);
             position = Math.max(position, lock.isUpgrade(claim) ? 1 : updatedLock.waiterCount());
         }
-        totals.waitBegan(claim, this::sharedName);
+        totals.waitBegan(claim, this::canonicalName);
         noteBlocked(claim);
         return position;
     }
@@ -291,12 +291,12 @@ final class Locks {
 
     private void waitEnded(Claim claim) {
         totals.waitEnded(claim);
-        passes.waitEnded(claim);
+        setPasses.waitEnded(claim);
     }
 
     private void noteBlocked(Claim waiter) {
-        if (!keptFree.isEmpty() && rules.letsHoldersPassSets()) {
-            newlyBlocked.add(waiter);
+        if (!keptFreeLocks.isEmpty() && rules.letsHoldersBypassSets()) {
+            newlyBlockedWaiters.add(waiter);
         }
     }
 
@@ -306,8 +306,8 @@ final class Locks {
         add(grant);
     }
 
-    /** Ends the claim's hold, and grants its locks to the waiters that now fit. */
-    void passOn(Claim claim, Admission admission) {
+    /** Ends the claim's hold, and grants its locks to the waiters that can now hold them. */
+    void releaseAndAdmit(Claim claim, Admission admission) {
         Grant ended = grantOf(claim);
         if (ended == null) {
             throw new IllegalStateException("invariant broken: only a holder passes a lock on");
@@ -340,12 +340,11 @@ final class Locks {
     }
 
     /**
-     * Grants the waiters that fit into {@code after}, the new version of a lock, and stores the
-     * result in place of {@code before}. Removes the lock if it is no longer in use.
+     * Grants as many waiters of {@code newVersion} as possible, and stores the result in place of {@code oldVersion}. Removes the lock if it is no longer in use.
      */
-    private void admitAndStore(Lock before, Lock after, Admission admission) {
-        Lock now = after;
-        for (Claim next = now.next(); next != null; next = now.next()) {
+    private void admitAndStore(Lock oldVersion, Lock newVersion, Admission admission) {
+        Lock now = newVersion;
+        for (Claim next = now.grantableWaiter(); next != null; next = now.grantableWaiter()) {
             if (next.lock().isSet() && !isNextElsewhere(next, now.name())) {
                 break;
             }
@@ -356,15 +355,15 @@ final class Locks {
             }
             waitEnded(next);
             totals.holdBegan(newHold);
-            now = now.dequeue(next, generation).hold(newHold, generation);
+            now = now.dequeue(next, generation).withHold(newHold, generation);
             holdOtherLocks(newHold, now.name());
         }
         if (now.isUnused()) {
-            remove(before);
+            remove(oldVersion);
             return;
         }
-        if (now != before) {
-            replace(before, now);
+        if (now != oldVersion) {
+            replace(oldVersion, now);
         }
         Claim head = now.isFree() ? now.head() : null;
         if (head != null && head.lock().isSet()) {
@@ -372,11 +371,11 @@ final class Locks {
         }
     }
 
-    /** Whether the claim can be granted all its other locks. */
+    /** Whether a lock set is next in line, and can be granted, on all its locks other than the excluded one. */
     private boolean isNextElsewhere(Claim claim, LockName excludedLock) {
         return claim.names().stream()
                 .filter(name -> !name.equals(excludedLock))
-                .allMatch(name -> claim.equals(get(name).next()));
+                .allMatch(name -> claim.equals(get(name).grantableWaiter()));
     }
 
     private void holdOtherLocks(Grant grant, LockName excludedLock) {
@@ -384,7 +383,7 @@ final class Locks {
             for (LockName name : grant.claim().names()) {
                 if (!name.equals(excludedLock)) {
                     Lock lock = get(name);
-                    replace(lock, lock.dequeue(grant.claim(), generation).hold(grant, generation));
+                    replace(lock, lock.dequeue(grant.claim(), generation).withHold(grant, generation));
                 }
             }
         }
@@ -394,7 +393,7 @@ final class Locks {
         inOrder.replace(lock, replacement);
         byName.put(replacement.name(), replacement);
         freeCount += (replacement.isFree() ? 1 : 0) - (lock.isFree() ? 1 : 0);
-        trackKeptFree(replacement);
+        trackKeptFreeLock(replacement);
         awaitedDeadlines.changed(replacement);
     }
 
@@ -408,30 +407,30 @@ final class Locks {
             lock = lock.resize(saved.inheritedLimit(), true);
         } else if (lock.kind() == LockMode.Kind.LATCH
                 && !saved.holds().isEmpty()
-                && !rules.storesOnlyWhatWasWritten()) {
+                && !rules.usesFormat6StorageRules()) {
             // The latch was open at the grant, and stays open while held, even if evicted.
             lock = lock.resize(LockMode.MAX_PERMITS, false);
         }
         for (Grant hold : saved.holds()) {
-            lock = lock.hold(hold, generation);
-            if (isCounted(hold.claim(), saved.name())) {
+            lock = lock.withHold(hold, generation);
+            if (isCountedUnder(hold.claim(), saved.name())) {
                 totals.holdBegan(hold);
             }
         }
         for (Claim waiter : saved.waiters()) {
             lock = lock.enqueue(waiter, generation);
-            if (isCounted(waiter, saved.name())) {
-                totals.waitBegan(waiter, this::sharedName);
+            if (isCountedUnder(waiter, saved.name())) {
+                totals.waitBegan(waiter, this::canonicalName);
             }
         }
         add(lock);
     }
 
     /**
-     * Whether to count the claim under this lock. A set appears in the record of each of its locks,
+     * Whether to count the claim when restoring the named lock from a snapshot. A lock set appears in the record of each of its locks,
      * but counts only under the first.
      */
-    static boolean isCounted(Claim claim, LockName record) {
+    static boolean isCountedUnder(Claim claim, LockName record) {
         return claim.name().equals(record);
     }
 

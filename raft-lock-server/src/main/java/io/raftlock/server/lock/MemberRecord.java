@@ -3,7 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.MemberAddresses;
 
 /**
- * A member of the cluster, with the disk that holds its log and vote.
+ * A member of the cluster, and the identity of the disk that holds its log and vote.
  *
  * @param disk the random id of its data directory; empty while it is not known yet
  * @param incarnation distinguishes the disks that have used the same address: 0 for the members

@@ -8,9 +8,9 @@ import java.util.Optional;
  * The cluster's members, and any membership change in progress. Only the Raft engine's
  * configuration determines who votes; every member of that configuration is also listed here.
  *
- * @param version the position of the command that set it; 0 while it is not set, as in clusters of
+ * @param version the log position of the command that set this membership; 0 if none has, as in clusters of
  *     older versions
- * @param lastIncarnation the highest incarnation assigned to a member
+ * @param lastIncarnation the highest {@linkplain MemberRecord#incarnation incarnation} assigned to a member
  * @param voters the voters, excluding members that are still being added
  * @param steps the remaining steps of the change, which the leader executes in order
  */
@@ -83,7 +83,7 @@ public record Membership(
         return withSteps(reordered);
     }
 
-    /** Returns the membership after its first step. */
+    /** Returns the membership after the next step has been carried out. */
     public Membership afterNext() {
         List<MemberRecord> newVoters = new ArrayList<>(voters);
         MembershipStep step = steps.get(0);

@@ -5,9 +5,7 @@ public sealed interface MembershipStep {
 
     /** The member catches up without a vote, and then becomes a voter. */
     record Add(MemberRecord member) implements MembershipStep {
-        /**
-         * Whether the member's node has yet to make contact, and so is unknown to the Raft engine.
-         */
+        /** Whether the cluster is still waiting for the new member's node to make contact. Until then, the Raft engine does not know the member. */
         public boolean isAwaited() {
             return member.disk().isEmpty();
         }

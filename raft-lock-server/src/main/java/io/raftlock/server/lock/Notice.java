@@ -22,7 +22,7 @@ public sealed interface Notice {
         }
     }
 
-    /** The queued acquire with this number was granted. */
+    /** The queued acquire with this request number was granted. */
     record WaiterGranted(SessionId session, long number, long token, long deadlineMillis)
             implements Notice {
         @Override
@@ -31,7 +31,7 @@ public sealed interface Notice {
         }
     }
 
-    /** The queued acquire with this number was refused. */
+    /** The queued acquire with this request number was refused. */
     record WaiterRefused(SessionId session, long number, Outcome.Refused why) implements Notice {
         @Override
         public Kind kind() {
@@ -48,7 +48,7 @@ public sealed interface Notice {
         }
     }
 
-    /** A hold was recalled. The reason is the operator's, or empty. */
+    /** The client is asked to give up a hold. The reason is the one that an operator gave for a forced release, or else empty. */
     record HoldRecalled(SessionId session, Recall recall, String reason) implements Notice {
 
         @Override

@@ -29,7 +29,7 @@ public sealed interface Outcome {
         }
     }
 
-    /** The acquire waits. Positions start at 1. */
+    /** The acquire was queued. Queue positions start at 1. */
     record Queued(int position) implements Outcome {
         @Override
         public Kind kind() {
@@ -83,7 +83,7 @@ public sealed interface Outcome {
         }
     }
 
-    /** A command from the leader itself was stale: the state that it was based on has changed. */
+    /** A command proposed by the leader itself had no effect, because it was overtaken by another change to the state on which it was based. */
     record Overtaken() implements Outcome {
         @Override
         public Kind kind() {
@@ -91,7 +91,7 @@ public sealed interface Outcome {
         }
     }
 
-    /** A transaction on keys took effect. */
+    /** A transaction on Redis keys took effect. */
     record Transacted(KeyResult result) implements Outcome {
         @Override
         public Kind kind() {

@@ -14,40 +14,40 @@ final class QueueLengths {
     /**
      * Element {@code i} is the number of queues with more than {@code i} waiters, and is never 0.
      */
-    private final List<Integer> longerThan = new ArrayList<>();
+    private final List<Integer> queuesLongerThan = new ArrayList<>();
 
     /** Counts a new waiter, and returns whether it is the lock's first. */
-    boolean joined(LockName name) {
+    boolean addWaiter(LockName name) {
         int oldLength = byName.merge(name, 1, Integer::sum) - 1;
-        if (oldLength == longerThan.size()) {
-            longerThan.add(1);
+        if (oldLength == queuesLongerThan.size()) {
+            queuesLongerThan.add(1);
         } else {
-            longerThan.set(oldLength, longerThan.get(oldLength) + 1);
+            queuesLongerThan.set(oldLength, queuesLongerThan.get(oldLength) + 1);
         }
         return oldLength == 0;
     }
 
     /** Removes a waiter from the count, and returns whether it was the lock's last. */
-    boolean left(LockName name) {
+    boolean removeWaiter(LockName name) {
         int newLength = byName.merge(name, -1, Integer::sum);
         if (newLength == 0) {
             byName.remove(name);
         }
-        int longerQueues = longerThan.get(newLength) - 1;
+        int longerQueues = queuesLongerThan.get(newLength) - 1;
         if (longerQueues == 0) {
-            longerThan.remove(newLength);
+            queuesLongerThan.remove(newLength);
         } else {
-            longerThan.set(newLength, longerQueues);
+            queuesLongerThan.set(newLength, longerQueues);
         }
         return newLength == 0;
     }
 
     int longest() {
-        return longerThan.size();
+        return queuesLongerThan.size();
     }
 
     /** Returns the locks that have waiters. Their order differs between nodes. */
-    Collection<LockName> awaited() {
+    Collection<LockName> awaitedLocks() {
         return byName.keySet();
     }
 }

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The quotas. Immutable, so that any thread may keep it. */
+/** The quotas. Immutable, so that any thread may read the table. */
 public final class QuotaTable {
     public static final QuotaTable EMPTY = new QuotaTable(List.of());
 
@@ -52,6 +52,7 @@ public final class QuotaTable {
         boolean isClient = scope == Quota.Scope.CLIENT;
         Quota quota = quotas.get(new Key(scope, name, resource));
         if (quota == null && isClient) {
+            // The empty name stands for the default quota of all clients.
             quota = quotas.get(new Key(scope, "", resource));
         }
         if (quota == null || amount <= quota.most()) {

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Checks what clients and prefixes use against their quotas. Owned by the state machine. */
+/** Enforces the quotas of clients and of lock name prefixes. Owned by the state machine. */
 public final class Quotas {
     static final int MAX_QUOTAS = 1_000;
 
@@ -31,7 +31,7 @@ public final class Quotas {
         table = new QuotaTable(savedQuotas);
         savedQuotas.stream()
                 .filter(Quotas::isForPrefix)
-                .forEach(quota -> locks.countUnder(quota.name()));
+                .forEach(quota -> locks.trackPrefix(quota.name()));
     }
 
     private static boolean isForPrefix(Quota quota) {
@@ -42,7 +42,7 @@ public final class Quotas {
         return table;
     }
 
-    /** Returns how much of the quota is in use; 0 for resources that only the leader counts. */
+    /** Returns how much of the quota is in use; 0 for resources that the leader counts outside the state machine, such as connections. */
     public int used(Quota quota) {
         Usage usage =
                 isForPrefix(quota)
@@ -73,7 +73,7 @@ public final class Quotas {
         }
         table = newTable;
         if (all.stream().anyMatch(each -> isForPrefix(each) && each.name().equals(quota.name()))) {
-            locks.countUnder(quota.name());
+            locks.trackPrefix(quota.name());
         } else {
             locks.totals().prefixes().forget(quota.name());
         }

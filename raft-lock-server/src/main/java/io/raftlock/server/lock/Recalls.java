@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Issues {@link SpareTokens} for cached locks, recalls such locks when others request them, and
+ * Issues {@link SpareTokens} for cached locks, asks clients to give such locks back (a {@link Recall}) when others request them, and
  * applies forced releases. Owned by the state machine.
  */
 final class Recalls {
@@ -33,35 +33,32 @@ final class Recalls {
     /**
      * Marks the hold to get spare tokens at the end of the entry, if its client caches the lock.
      */
-    void offerTokens(Claim claim) {
+    void requestSpareTokens(Claim claim) {
         if (claim.lock().terms().isCached()) {
             tokenRequests.add(claim);
         }
     }
 
-    /**
-     * Issues the entry's unused positions as spare tokens. These exceed every token of the entry,
-     * so only holds that still exist get them. If the lock has waiters, only a {@linkplain
-     * Claim#isProxy proxy} gets them, along with a recall.
-     */
+    /** Issues the log entry's unused positions as spare tokens to the holds that asked for them. Spare tokens exceed every token granted in the entry, so a hold that has already ended must not get any. If the lock has waiters, the hold gets tokens only if it is a {@linkplain Claim#isProxy proxy} for several callers in its client, and it is recalled at once. */
     void entryEnded(SpareTokens spare, List<Notice> notices) {
         List<Notice> recallNotices = new ArrayList<>(0);
         for (Claim claim : tokenRequests) {
             Lock lock = locks.find(claim.name());
-            boolean isAwaited = lock != null && lock.waiterCount() > 0;
+            boolean hasWaiters = lock != null && lock.waiterCount() > 0;
             Grant hold =
-                    lock == null || (isAwaited && !claim.isProxy()) ? null : lock.grantOf(claim);
+                    lock == null || (hasWaiters && !claim.isProxy()) ? null : lock.grantOf(claim);
             if (hold != null
                     && !spare.isEmpty()
                     && !hold.hasDeadline()
                     && recallOf(claim) == null) {
-                locks.replace(hold, hold.with(spare));
-                if (isAwaited) {
+                locks.replace(hold, hold.withSpareTokens(spare));
+                if (hasWaiters) {
                     recallNotices.add(recall(hold, 0, ""));
                 }
             }
         }
-        // Recalls precede the grants, so that clients count every hand-off.
+        // A client must see the recall before the grant, so that it counts every local hand-off
+        // of the lock between its callers.
         notices.addAll(0, recallNotices);
         tokenRequests.clear();
     }
@@ -92,7 +89,7 @@ final class Recalls {
     }
 
     /**
-     * Sets a deadline for the selected holds and notifies their holders. A repeat never postpones
+     * Sets a deadline for the selected holds and notifies their holders. Repeating the command never postpones
      * the deadline.
      */
     Outcome forceRelease(Command.ForceRelease force, long clockMillis, List<Notice> notices) {
@@ -108,10 +105,11 @@ final class Recalls {
         List<Grant> holds = lock == null ? List.of() : meantBy(force, lock);
         long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
         for (Grant hold : holds) {
-            reports.forcing(hold, force.reason());
+            reports.recordForcedRelease(hold, force.reason());
             if (hold.isReservation()) {
-                // Drop the secret or value, so that no take-up or extension evades the release.
-                locks.replace(hold, hold.revoked(graceEndMillis));
+                // Drop the reservation's secret or the Redis key's value, so that no client can
+                // evade the release by reclaiming or extending the hold.
+                locks.replace(hold, hold.asRevoked(graceEndMillis));
                 continue;
             }
             Recall oldRecall = recallOf(hold.claim());
@@ -120,7 +118,8 @@ final class Recalls {
                     || graceEndMillis < oldRecall.graceEndMillis()) {
                 Notice.HoldRecalled notice = recall(hold, graceEndMillis, force.reason());
                 notices.add(notice);
-                // A client that missed the recall would keep using its cached lock.
+                // A cached hold gets no deadline: a client that missed the recall would keep
+                // using the lock after the hold had ended.
                 if (!hold.isCached()) {
                     capDeadline(hold, notice.recall().deadlineMillis());
                 }
@@ -141,7 +140,7 @@ final class Recalls {
     /** Returns the lock's holds that the forced release selects by token and session. */
     private List<Grant> meantBy(Command.ForceRelease force, Lock lock) {
         Session session = force.namesSession() ? sessions.find(force.session()) : null;
-        // Looks through the session's holds or the lock's, whichever are fewer.
+        // Scan the session's holds or the lock's, whichever are fewer.
         int maxCount = session == null ? Integer.MAX_VALUE : session.holdCount() + 1;
         List<Grant> lockHolds =
                 force.token() == 0
@@ -164,7 +163,7 @@ final class Recalls {
 
     private void capDeadline(Grant hold, long endMillis) {
         if (!hold.isExpired(endMillis)) {
-            locks.replace(hold, hold.until(endMillis));
+            locks.replace(hold, hold.withDeadline(endMillis));
         }
     }
 

@@ -19,10 +19,10 @@ final class RequestBounds {
         long maxHoldMillis = lock.maxHoldMillis();
         if (lock.terms().isCached()) {
             return maxHoldMillis == 0
-                    && isSingleWithoutMinHold(lock)
+                    && isSingleLockWithoutMinHold(lock)
                     && lock.mode().equals(LockMode.MUTEX);
         }
-        return isDuration(maxHoldMillis) && (isSingleWithoutMinHold(lock) || hasValidTerms(lock));
+        return isDuration(maxHoldMillis) && (isSingleLockWithoutMinHold(lock) || hasValidTerms(lock));
     }
 
     /** Whether the extra terms are valid for the request. */
@@ -31,19 +31,19 @@ final class RequestBounds {
         return handOff == 0 || (handOff == 1 && lock.terms().isCached());
     }
 
-    private static boolean isSingleWithoutMinHold(LockRequest lock) {
+    private static boolean isSingleLockWithoutMinHold(LockRequest lock) {
         return lock.terms().minHoldMillis() == 0 && !lock.isSet();
     }
 
     private static boolean hasValidTerms(LockRequest lock) {
         long minHoldMillis = lock.terms().minHoldMillis();
-        boolean isMinValid =
+        boolean isMinHoldValid =
                 minHoldMillis == 0
                         || (isDuration(minHoldMillis)
                                 && canBeReserved(lock)
                                 && (lock.maxHoldMillis() == 0
                                         || minHoldMillis <= lock.maxHoldMillis()));
-        return isMinValid && (!lock.isSet() || isValidSet(lock));
+        return isMinHoldValid && (!lock.isSet() || isValidSet(lock));
     }
 
     /** Whether this is a valid number of semaphore permits or a valid latch count. */
@@ -62,7 +62,7 @@ final class RequestBounds {
                 && new LinkedHashSet<>(names).size() == names.size();
     }
 
-    /** Whether the hold can become a reservation. Only a hold of a single mutex can. */
+    /** Whether the hold can become a reservation, which outlives its session. Only a hold of a single mutex can. */
     static boolean canBeReserved(LockRequest lock) {
         return lock.mode().equals(LockMode.MUTEX) && !lock.isSet();
     }

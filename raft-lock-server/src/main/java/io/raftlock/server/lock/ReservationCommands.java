@@ -35,7 +35,7 @@ final class ReservationCommands {
                         detach.name(), new Owner(session.id(), detach.owner()), detach.token());
         if (hold == null
                 || hold.isExpired(clockMillis)
-                || session.recalls().forced(hold.claim().number()) != null) {
+                || session.recalls().forcedRecall(hold.claim().number()) != null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
         if (!RequestBounds.canBeReserved(hold.claim().lock())) {
@@ -45,7 +45,7 @@ final class ReservationCommands {
         claims.reports().ended(hold, HoldRecord.Outcome.DETACHED);
         session.remove(hold.claim());
         locks.replace(
-                hold, hold.reserved(untilMillis, detach.secret(), claims.chargedClient(session)));
+                hold, hold.toReservation(untilMillis, detach.secret(), claims.chargedClient(session)));
         return new Outcome.Granted(hold.token(), untilMillis);
     }
 
@@ -57,6 +57,7 @@ final class ReservationCommands {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         Claim claim = new Claim(session.id(), takeUp.number(), locks.sharingName(wanted));
+        // A reservation has no session, and its secret serves as the owner number.
         Owner nobody = new Owner(Claim.NOBODY, takeUp.secret());
         Grant reserved = locks.findHold(wanted.name(), nobody, reservedToken(takeUp));
         if (reserved == null || reserved.isExpired(claims.clockMillis())) {
@@ -68,21 +69,18 @@ final class ReservationCommands {
         // A client's own reservation counts against its quota already.
         String client = reserved.toEntry().client();
         boolean isOwnReservation = !client.isEmpty() && client.equals(session.usage().name());
-        Outcome overQuota = isOwnReservation ? null : quotas.refusalForLocks(session, claim);
-        if (overQuota != null) {
-            return overQuota;
+        Outcome quotaRefusal = isOwnReservation ? null : quotas.refusalForLocks(session, claim);
+        if (quotaRefusal != null) {
+            return quotaRefusal;
         }
         claims.reports().ended(reserved, HoldRecord.Outcome.TAKEN_UP);
         Grant grant = claims.grant(at, claim);
-        locks.replace(reserved, rules.tracksHandovers() ? grant.takingUp(reserved) : grant);
+        locks.replace(reserved, rules.tracksHandovers() ? grant.withReplacedReservation(reserved) : grant);
         session.addHold(claim);
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
     }
 
-    /**
-     * Returns the token to look up. A restore gives a reservation a new token, which its owner does
-     * not know.
-     */
+    /** Returns the token under which to look up the reservation. This is normally the token in the request, but restoring a backup gives each reservation a new token that the client does not know. */
     private long reservedToken(Request.TakeUp takeUp) {
         Lock lock = locks.find(takeUp.lock().name());
         Grant hold = lock == null ? null : lock.oldestGrant();

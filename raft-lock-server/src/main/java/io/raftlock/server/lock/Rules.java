@@ -3,7 +3,7 @@ package io.raftlock.server.lock;
 /**
  * Every decision that differs between formats. An entry is applied by the rules of the format that
  * the cluster had at its position, so that old logs replay to the same state, and members of
- * different versions agree during an upgrade. Each method says what the older formats do instead.
+ * different versions agree during an upgrade. Each method describes the current rule, and what the older formats do instead.
  */
 final class Rules {
     private int format;
@@ -21,99 +21,93 @@ final class Rules {
     }
 
     /** Whether the rules of format 6 apply. {@link Format6Migration} adapts the state to them. */
-    boolean isFormat6() {
+    boolean isAtLeastFormat6() {
         return format >= Snapshot.LIFETIMES_FORMAT;
     }
 
-    private boolean isFormat7() {
+    private boolean isAtLeastFormat7() {
         return format >= Snapshot.NESTING_FORMAT;
     }
 
-    /** Before format 4, snapshots have no place for the time of a grant, so it is 0. */
+    /** Whether a hold records when it was granted. Before format 4, snapshots have no field for that time, so it is 0. */
     boolean recordsGrantTimes() {
         return format >= Snapshot.KINDS_FORMAT;
     }
 
-    /** Before format 6, an entry grants and expires any number of claims. */
+    /** Whether a {@link WorkBudget} limits each entry. Before format 6, an entry grants and expires any number of claims. */
     boolean boundsWorkPerEntry() {
-        return isFormat6();
+        return isAtLeastFormat6();
     }
 
-    /** Before format 6, a hold blocks requests until the leader proposes its expiry. */
+    /** Whether a request first ends the expired holds of its locks. Before format 6, a hold blocks requests until the leader proposes its expiry. */
     boolean expiresHoldsOnAccess() {
-        return isFormat6();
+        return isAtLeastFormat6();
     }
 
-    /**
+    /** Whether a holder's request may bypass a lock set that is waiting for that holder.
      * Before format 6, no request bypasses a set, and {@link LegacyDeadlocks} detects deadlocks.
      */
-    boolean letsHoldersPassSets() {
-        return isFormat6();
+    boolean letsHoldersBypassSets() {
+        return isAtLeastFormat6();
     }
 
-    /**
+    /** Whether {@link SetRounds}, which distinguishes the callers within a session, limits bypasses of lock sets.
      * In format 6, {@link LegacySetPasses} bounds bypasses, and Redis clients never bypass a set.
      */
-    boolean passesSetsByCaller() {
-        return isFormat7();
+    boolean bypassesSetsByCaller() {
+        return isAtLeastFormat7();
     }
 
-    /** In format 6, the maximum TTL is the restore grace period, so actual TTLs are not tracked. */
+    /** Whether the longest TTL of any Redis key is recorded. In format 6, the maximum TTL is the restore grace period, so actual TTLs are not tracked. */
     boolean tracksLongestExpiry() {
-        return isFormat7();
+        return isAtLeastFormat7();
     }
 
-    /** Before format 6, a request for more permits than there are waits and blocks the queue. */
+    /** Whether a request for more permits than the semaphore has is refused. Before format 6, such a request waits and blocks the queue. */
     boolean refusesOversizedRequests() {
-        return isFormat6();
+        return isAtLeastFormat6();
     }
 
-    /** Before format 6, an upgrade that loses its read hold goes to the end of the queue. */
+    /** Whether a waiting read-to-write upgrade is refused when its read hold ends. Before format 6, the upgrade goes to the end of the queue. */
     boolean refusesUpgradeWithoutReadHold() {
-        return isFormat6();
+        return isAtLeastFormat6();
     }
 
-    /**
-     * Before format 6, reservations count against no quota, a take-up drops the minimum hold, and
-     * cancelling a take-up frees the lock.
-     */
+    /** Whether reservations (holds without a session) carry a {@link Handover}. Before format 6, they count against no quota. Also, a hold that replaces a reservation does not inherit its minimum hold time, and cancelling that hold frees the lock. */
     boolean tracksHandovers() {
-        return isFormat6();
+        return isAtLeastFormat6();
     }
 
-    /**
-     * Before format 6, a restore keeps the token of a reservation, and a take-up must present that
-     * token.
-     */
+    /** Whether a client may reclaim a reservation with the token that it had before a backup was restored. Before format 6, a restore does not change the token, so the tokens must match exactly. */
     boolean takesUpRestoredReservations() {
-        return isFormat6();
+        return isAtLeastFormat6();
     }
 
-    /** Before format 6, a forced release ends all holds that share its token. */
+    /** Whether a forced release must name a session if several holds share its token. Before format 6, a forced release ends all holds that share its token. */
     boolean refusesAmbiguousTokens() {
-        return isFormat6();
+        return isAtLeastFormat6();
     }
 
-    /**
+    /** Whether latches and resized semaphores are stored by the rules introduced in format 6.
      * Before format 6, reading or awaiting a latch stores it, a latch that is in use can be
      * evicted, and no client is charged for latches and resized semaphores.
      */
-    boolean storesOnlyWhatWasWritten() {
-        return isFormat6();
+    boolean usesFormat6StorageRules() {
+        return isAtLeastFormat6();
     }
 
-    /** Before format 6, a waiter learns of its refusal from the next keep-alive. */
+    /** Whether a waiter is notified as soon as it is refused. Before format 6, a waiter learns of its refusal from the next keep-alive. */
     boolean notifiesRefusedWaiters() {
-        return isFormat6();
+        return isAtLeastFormat6();
     }
 
-    /** Before format 6, a deadlock message leaves a blank for an unnamed client. */
+    /** Whether a deadlock message calls an unnamed client "a client". Before format 6, the message leaves a blank. */
     boolean describesUnnamedClients() {
-        return isFormat6();
+        return isAtLeastFormat6();
     }
 
-    /** Before format 6, revoking a right checks the sessions of all users. */
+    /** Whether revoking a right checks only that user's sessions. Before format 6, all sessions are checked. */
     boolean revokesPerUser() {
-        return isFormat6();
+        return isAtLeastFormat6();
     }
 }

@@ -27,6 +27,7 @@ final class SemaphoreLimits {
         return byName.size() >= capacity;
     }
 
+    /** Whether the client's share of this table has room for another semaphore. */
     boolean hasShareFor(String client) {
         return shares.hasRoomFor(client);
     }

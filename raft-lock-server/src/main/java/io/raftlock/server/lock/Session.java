@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** An open session of a client. Whatever it holds or waits for ends with it. */
 final class Session {
-    private static final LockRequest ANY_LOCK = new LockRequest(new LockName("any"), 0, 0, "");
+    private static final LockRequest PLACEHOLDER_LOCK = new LockRequest(new LockName("any"), 0, 0, "");
     private static final Comparator<Claim> BY_NUMBER =
             (one, other) -> Long.compare(one.number(), other.number());
 
@@ -31,16 +31,17 @@ final class Session {
     private final AnsweredRequests requests;
     private final SessionRecalls recalls = new SessionRecalls();
 
-    /** Shared by all sessions of its client. */
+    /** The client's quota usage, shared by all its sessions. */
     private final Usage usage;
 
-    private final BlockedOwners blocked;
+    private final BlockedOwners blockedOwners;
+    /** The log position of the session's last command. */
     private long lastCommand;
 
-    /** The checkpointed end of the TTL on the cluster clock; 0 without a checkpoint. */
+    /** The cluster time at which the TTL ends, according to a {@link Command.CheckpointTtl}; 0 without a checkpoint. */
     private long deadlineMillis;
 
-    /** Sets, not maps by number: a boxed key would add 24 bytes to each of millions of claims. */
+    /** The holds by request number. This and {@link #waits} are sets rather than maps, because a boxed key would add 24 bytes to each of millions of claims. */
     private final TreeSet<Claim> holds = new TreeSet<>(BY_NUMBER);
 
     private final TreeSet<Claim> waits = new TreeSet<>(BY_NUMBER);
@@ -54,8 +55,8 @@ final class Session {
             LogPosition at,
             Command.OpenSession open,
             Usage usage,
-            BlockedOwners blocked) {
-        this.blocked = blocked;
+            BlockedOwners blockedOwners) {
+        this.blockedOwners = blockedOwners;
         this.usage = usage;
         this.id = id;
         secret = open.secret();
@@ -66,8 +67,8 @@ final class Session {
         lastCommand = at.value();
     }
 
-    Session(SessionRecord saved, Usage usage, BlockedOwners blocked) {
-        this.blocked = blocked;
+    Session(SessionRecord saved, Usage usage, BlockedOwners blockedOwners) {
+        this.blockedOwners = blockedOwners;
         this.usage = usage;
         saved.recalls().forEach(recalls::put);
         id = saved.id();
@@ -146,7 +147,7 @@ final class Session {
     }
 
     private Claim searchKey(long number) {
-        return new Claim(id, number, ANY_LOCK);
+        return new Claim(id, number, PLACEHOLDER_LOCK);
     }
 
     void addHold(Claim claim) {
@@ -176,7 +177,7 @@ final class Session {
         usage.add(Quota.Resource.LOCKS, claim.lockCount());
         usage.add(Quota.Resource.WAITERS, claim.lockCount());
         proxyCount += claim.isProxy() ? 1 : 0;
-        blocked.add(claim);
+        blockedOwners.add(claim);
         updateBlocked(claim);
     }
 
@@ -185,12 +186,12 @@ final class Session {
         usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         usage.add(Quota.Resource.WAITERS, -claim.lockCount());
         proxyCount -= claim.isProxy() ? 1 : 0;
-        blocked.remove(claim);
+        blockedOwners.remove(claim);
         updateBlocked(claim);
     }
 
     private void updateBlocked(Claim claim) {
-        blocked.update(claim.owner(), hasHolds(claim));
+        blockedOwners.update(claim.owner(), hasHolds(claim));
     }
 
     int waitCount() {
@@ -227,12 +228,8 @@ final class Session {
         return Stream.concat(holds.tailSet(first).stream(), waits.tailSet(first).stream());
     }
 
-    /**
-     * Returns the request number above which a wait may delay the release of this hold. Normally
-     * that is the hold's own number, since its caller can only make later requests. It is 0 if the
-     * session has proxies, because the caller may be queued behind a proxy of any age.
-     */
-    long blockedAfter(Claim hold) {
+    /** Returns the request number above which this session's waits may delay the release of the hold. Normally this is the hold's own number, because the holder can only be blocked in a later request. If the session has {@linkplain Claim#isProxy proxies}, it is 0, because the holder may be queued in its client behind a proxy that was sent earlier. */
+    long lowerBoundOfDelayingWaits(Claim hold) {
         return proxyCount > 0 ? 0 : hold.number();
     }
 

@@ -55,7 +55,7 @@ final class SessionCommands {
             return new Outcome.Refused(ErrorCode.INVALID_TTL);
         }
         if (access.find(open.user()) == null) {
-            // The user was removed or renewed while the command was in flight.
+            // The user was removed, or its secret renewed, while the command was in flight.
             return new Outcome.Refused(ErrorCode.DENIED);
         }
         if (isInGracePeriod) {
@@ -65,17 +65,17 @@ final class SessionCommands {
             return new Outcome.Refused(ErrorCode.TOO_MANY_SESSIONS);
         }
         String client = access.clientName(open.user(), open.metadata());
-        Outcome overQuota = quotas.refusalForSession(client);
-        if (overQuota != null) {
-            return overQuota;
+        Outcome quotaRefusal = quotas.refusalForSession(client);
+        if (quotaRefusal != null) {
+            return quotaRefusal;
         }
         Session session =
                 new Session(
                         new SessionId(epoch.numberAt(at)),
                         at,
                         open,
-                        sessions.join(client),
-                        sessions.blocked());
+                        sessions.countNewSession(client),
+                        sessions.blockedOwners());
         sessions.add(session);
         notices.add(new Notice.SessionStarted(session.id(), session.ttlMillis(), open.metadata()));
         return new Outcome.SessionOpened(session.id(), session.ttlMillis());
@@ -113,7 +113,8 @@ final class SessionCommands {
         if (silentMillis < 0 || silentMillis > session.ttlMillis()) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        // The entry was stamped after the silence was measured, so the deadline is not early.
+        // The leader measured silentMillis before it timestamped this entry, so the deadline can
+        // be late but never early.
         sessions.checkpoint(session, clockMillis - silentMillis + session.ttlMillis());
         return new Outcome.Done();
     }
@@ -139,7 +140,7 @@ final class SessionCommands {
             List<Session> userSessions = before == null ? List.of() : sessions.ofUser(before.id());
             claims.denyWaits(at, access, rules.revokesPerUser() ? userSessions : sessions.all());
         } else if (before != null && access.find(before.id()) == null) {
-            claims.reports().removing(before);
+            claims.reports().recordRemovedUser(before);
             end(at, sessions.ofUser(before.id()), EndReason.SESSION_CLOSED);
         }
         return outcome;
@@ -160,7 +161,7 @@ final class SessionCommands {
 
     /**
      * Restarts the restore grace period. Once a session is open, the cluster is already serving,
-     * and a restart would protect no holder.
+     * so it is too late to protect holders from before the restore, and the command is refused.
      */
     Outcome restartGrace(LogPosition at, Command.RestartGrace restart) {
         if (!epoch.isRestored() || sessions.size() > 0) {

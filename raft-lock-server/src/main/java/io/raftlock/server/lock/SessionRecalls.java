@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The recalls of one session's holds. They are replicated, so that any leader can repeat them. */
+/** The {@linkplain Recall recalls} (demands to give up a hold) of one session. They are replicated, so that any leader can resend them. */
 final class SessionRecalls {
     /**
      * The maximum number of pending recalls, and of {@linkplain Recall#isEnforced enforced} ones,
@@ -20,7 +20,7 @@ final class SessionRecalls {
     /** The recalls of holds that have not ended yet, by request number. */
     private final TreeMap<Long, Recall> pendingRecalls = new TreeMap<>();
 
-    /** The most recently enforced recalls, oldest first. */
+    /** The most recent recalls whose holds the cluster has ended by force, oldest first. */
     private final List<Recall> enforcedRecalls = new ArrayList<>();
 
     private Footprint footprint = new Footprint();
@@ -31,7 +31,7 @@ final class SessionRecalls {
     }
 
     /** Returns the hold's recall if it is a forced release, or else null. */
-    @Nullable Recall forced(long number) {
+    @Nullable Recall forcedRecall(long number) {
         Recall recall = of(number);
         return recall != null && recall.isForced() ? recall : null;
     }
@@ -73,16 +73,16 @@ final class SessionRecalls {
     }
 
     /**
-     * Returns the recalls to repeat in a keep-alive response.
+     * Returns the recalls to tell the client about in a keep-alive response.
      *
-     * @param turn any number; selects the page of pending recalls if they do not fit into one
+     * @param pageSelector selects the page, modulo the number of pages, if the pending recalls do not fit into one
      */
-    List<Recall> toTell(long turn, long pageSize) {
+    List<Recall> toTell(long pageSelector, long pageSize) {
         if (pendingRecalls.isEmpty() && enforcedRecalls.isEmpty()) {
             return List.of();
         }
         long page =
-                Math.floorMod(turn, Math.max(1, (pendingRecalls.size() + pageSize - 1) / pageSize));
+                Math.floorMod(pageSelector, Math.max(1, (pendingRecalls.size() + pageSize - 1) / pageSize));
         return Stream.concat(
                         pendingRecalls.values().stream().skip(page * pageSize).limit(pageSize),
                         enforcedRecalls.stream())

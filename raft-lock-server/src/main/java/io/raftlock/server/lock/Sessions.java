@@ -22,7 +22,7 @@ final class Sessions {
     private final LinkedHashMap<SessionSecret, Session> bySecret = new LinkedHashMap<>();
     private final TreeMap<Long, Set<Session>> byUser = new TreeMap<>();
     private final TreeMap<String, Set<Session>> byRedisUser = new TreeMap<>();
-    private final BlockedOwners blocked = new BlockedOwners();
+    private final BlockedOwners blockedOwners = new BlockedOwners();
     private final ClientUsage clients;
     private final Footprint footprint;
 
@@ -36,8 +36,8 @@ final class Sessions {
         this.footprint = footprint;
     }
 
-    BlockedOwners blocked() {
-        return blocked;
+    BlockedOwners blockedOwners() {
+        return blockedOwners;
     }
 
     boolean isFull() {
@@ -64,7 +64,7 @@ final class Sessions {
         return session;
     }
 
-    /** Returns the client that opened the session; one without a name if it is not open. */
+    /** Returns the client that opened the session, or an unnamed client if the session is not open. */
     ClientMetadata client(SessionId id) {
         Session session = byId.get(id);
         return session == null ? new ClientMetadata("", "", 0) : session.metadata();
@@ -78,7 +78,7 @@ final class Sessions {
      * Counts a session of this client that is about to be added, and returns the client's quota
      * usage.
      */
-    Usage join(String client) {
+    Usage countNewSession(String client) {
         return clients.add(client, Quota.Resource.SESSIONS, 1);
     }
 
@@ -131,7 +131,7 @@ final class Sessions {
         return List.copyOf(byUser.getOrDefault(user, Set.of()));
     }
 
-    /** Returns the sessions that the Redis ports have for this client, oldest first. */
+    /** Returns the sessions that the nodes' Redis gateways have opened for this client, oldest first. */
     Collection<Session> ofRedisUser(String client) {
         return byRedisUser.getOrDefault(client, Set.of());
     }

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The state of each waiting lock set that has been bypassed. */
+/** The {@link SetPass} state of each waiting lock set that another request has bypassed. */
 final class SetPasses {
 
     private record Key(SessionId session, long number) {
@@ -27,7 +27,7 @@ final class SetPasses {
      * Returns a mask in which bit {@code i} is set if the claim requests lock {@code i} of the lock
      * set.
      */
-    static int bits(Claim set, Claim claim) {
+    static int requestedLockMask(Claim set, Claim claim) {
         List<LockName> names = set.names();
         int bits = 0;
         for (LockName name : claim.names()) {

@@ -10,22 +10,22 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Lets a claim bypass the lock sets that are waiting for its caller. Owned by the state machine.
+ * Lets a claim bypass ("pass") the lock sets that are waiting for a lock that the claim's caller holds. A <i>lock set</i> is a request for several locks at once. Owned by the state machine.
  *
  * <p>To avoid starvation, a waiting set keeps later requests from acquiring its free locks. A
  * caller that holds one of the set's locks and requests another would then wait forever, even if
  * all callers lock in a fixed order. Such a claim is granted as soon as its locks are free,
- * provided that every set at the head of their queues waits for it, directly or indirectly. Queues
+ * provided that every set at the head of those locks' queues is waiting for the caller, directly or indirectly. Queues
  * are never reordered.
  *
- * <p>A short search runs whenever a wait begins or a set keeps a lock free. The leader's {@link
+ * <p>A short search for such claims runs whenever a wait begins or a set keeps a lock free. The leader's {@link
  * Command.Stamp} commands trigger a longer, periodic <i>review</i>, which finds what the short
  * search missed and what {@link SetRounds} postponed.
  */
 final class SetPassing {
     private static final int SHORT_SEARCH_STEPS = 512;
     private static final long REVIEW_INTERVAL_MILLIS = 250;
-    private static final int LATEST_CANDIDATES = 4;
+    private static final int NEWEST_CANDIDATE_COUNT = 4;
     private static final long HASH_MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
     private final Sessions sessions;
@@ -37,7 +37,8 @@ final class SetPassing {
     private final SetRounds rounds;
     private final SetQueues queues;
     private final LegacySetPasses legacy;
-    private long reviewMillis;
+    private long nextReviewMillis;
+    /** The lock name after which the review resumes; empty to start over. */
     private String reviewedUpTo;
 
     SetPassing(
@@ -55,26 +56,26 @@ final class SetPassing {
         this.locks = locks;
         this.claims = claims;
         this.budget = budget;
-        passes = locks.passes();
+        passes = locks.setPasses();
         saved.passes().forEach(passes::put);
-        reviewMillis = saved.reviewMillis();
+        nextReviewMillis = saved.reviewMillis();
         reviewedUpTo = saved.reviewedUpTo();
     }
 
     /**
-     * Whether a new claim bypasses the sets that block it. If so, the claim must then be granted.
+     * Tries to let a new claim bypass the sets that block it. If this returns true, the bypass has been recorded and the claim must be granted.
      */
-    boolean passes(LogPosition at, Claim claim) {
-        return passes(at, claim, budget.search(SHORT_SEARCH_STEPS));
+    boolean tryBypass(LogPosition at, Claim claim) {
+        return tryBypass(at, claim, budget.search(SHORT_SEARCH_STEPS));
     }
 
-    /** Whether a key transaction may take a free lock that a set is waiting for. */
-    boolean passes(LogPosition at, Request.Transact request, LockName name) {
+    /** Tries to let a Redis transaction bypass the set that is waiting for a free lock, and returns whether it may. */
+    boolean tryBypass(LogPosition at, Request.Transact request, LockName name) {
         Lock lock = locks.find(name);
-        return rules.passesSetsByCaller()
+        return rules.bypassesSetsByCaller()
                 && lock != null
                 && lock.isFree()
-                && passes(
+                && tryBypass(
                         at,
                         new Claim(
                                 request.session(),
@@ -84,15 +85,15 @@ final class SetPassing {
 
     /** Grants the waiters that the last command has made eligible to bypass a set. */
     void afterCommand(LogPosition at) {
-        for (Claim wait : locks.takeNewlyBlocked()) {
-            if (!locks.keptFree().isEmpty()) {
+        for (Claim wait : locks.drainNewlyBlockedWaiters()) {
+            if (!locks.keptFreeLocks().isEmpty()) {
                 review(at, wait, budget.search(SHORT_SEARCH_STEPS));
             }
         }
     }
 
     boolean isReviewDue(long clockMillis) {
-        return !locks.keptFree().isEmpty() && clockMillis >= reviewMillis;
+        return !locks.keptFreeLocks().isEmpty() && clockMillis >= nextReviewMillis;
     }
 
     /** Continues the review of the locks that sets keep free, if it is due. */
@@ -100,36 +101,36 @@ final class SetPassing {
         if (!isReviewDue(claims.clockMillis())) {
             return;
         }
-        reviewMillis = claims.clockMillis() + REVIEW_INTERVAL_MILLIS;
+        nextReviewMillis = claims.clockMillis() + REVIEW_INTERVAL_MILLIS;
         while (budget.hasRoomForSearch()) {
             LockName next =
                     reviewedUpTo.isEmpty()
-                            ? locks.keptFree().first()
-                            : locks.keptFree().higher(new LockName(reviewedUpTo));
+                            ? locks.keptFreeLocks().first()
+                            : locks.keptFreeLocks().higher(new LockName(reviewedUpTo));
             reviewedUpTo = next == null ? "" : next.value();
             Claim head = next == null ? null : locks.get(next).head();
             if (head == null) {
                 return;
             }
             review(at, head, budget.search());
-            if (locks.keptFree().isEmpty()) {
+            if (locks.keptFreeLocks().isEmpty()) {
                 reviewedUpTo = "";
                 return;
             }
         }
     }
 
-    /** Grants the waiters that {@code from} depends on and that may bypass a set. */
-    private void review(LogPosition at, Claim from, WorkBudget.Search search) {
-        if (!rules.passesSetsByCaller()) {
-            legacy.review(at, from, search);
+    /** Follows the wait-for graph from the given claim, and grants each waiter that may bypass a set. */
+    private void review(LogPosition at, Claim start, WorkBudget.Search search) {
+        if (!rules.bypassesSetsByCaller()) {
+            legacy.review(at, start, search);
             return;
         }
         boolean hasGranted = true;
-        while (hasGranted && search.step() && queues.isWaiting(from)) {
+        while (hasGranted && search.step() && queues.isWaiting(start)) {
             hasGranted = false;
-            for (Claim wait : candidates(at, from, search)) {
-                if (passes(at, wait, search)) {
+            for (Claim wait : candidates(at, start, search)) {
+                if (tryBypass(at, wait, search)) {
                     claims.grantOutOfTurn(at, wait);
                     hasGranted = true;
                 }
@@ -137,25 +138,20 @@ final class SetPassing {
         }
     }
 
-    /**
-     * Returns the waiters that the claim depends on and that are blocked only by sets. Which one
-     * comes first varies with the log position, because in a fixed order callers could take turns
-     * forever. Three times out of four it is one of the newest, as callers that hold nothing have
-     * usually waited longer.
-     */
-    private List<Claim> candidates(LogPosition at, Claim from, WorkBudget.Search search) {
+    /** Returns the waiters in the claim's wait-for graph that are blocked only by sets. <p>The first element is chosen pseudo-randomly from the log position, because in a fixed order callers could take turns forever. Three times out of four it is chosen among the newest waiters. Those are more likely to hold a lock, as callers that hold nothing have usually waited longer. */
+    private List<Claim> candidates(LogPosition at, Claim start, WorkBudget.Search search) {
         List<Claim> candidates = new ArrayList<>();
-        int stepsForPasses = search.stepsLeft() / 2;
+        int stepsReservedForBypasses = search.stepsLeft() / 2;
         boolean unused =
                 new WaitWalk(sessions, locks, search, Scope.CLIENT)
-                        .finds(
-                                from,
+                        .anyMatch(
+                                start,
                                 wait -> {
                                     if (!queues.setsAhead(wait, search).isEmpty()) {
                                         candidates.add(wait);
                                     }
                                     return !candidates.isEmpty()
-                                            && search.stepsLeft() <= stepsForPasses;
+                                            && search.stepsLeft() <= stepsReservedForBypasses;
                                 },
                                 hold -> false);
         candidates.sort(Claim.ORDER.reversed());
@@ -163,7 +159,7 @@ final class SetPassing {
         int choiceCount =
                 positionHash >>> 62 == 0
                         ? candidates.size()
-                        : Math.min(candidates.size(), LATEST_CANDIDATES);
+                        : Math.min(candidates.size(), NEWEST_CANDIDATE_COUNT);
         if (choiceCount > 0) {
             Collections.swap(
                     candidates, 0, Math.floorMod(Long.hashCode(positionHash), choiceCount));
@@ -172,9 +168,9 @@ final class SetPassing {
     }
 
     /** Decides whether the claim bypasses the sets ahead of it, and if so updates their state. */
-    private boolean passes(LogPosition at, Claim claim, WorkBudget.Search search) {
-        if (!rules.passesSetsByCaller()) {
-            return legacy.passes(at, claim, search);
+    private boolean tryBypass(LogPosition at, Claim claim, WorkBudget.Search search) {
+        if (!rules.bypassesSetsByCaller()) {
+            return legacy.tryBypass(at, claim, search);
         }
         Session session = sessions.get(claim.session());
         if (session.holdCount() == 0 && !session.isRedisSession()) {
@@ -186,7 +182,7 @@ final class SetPassing {
                 return false;
             }
             SetPass pass =
-                    rounds.afterPass(
+                    rounds.stateAfterBypass(
                             set,
                             claim,
                             claims.tokenAt(at),
@@ -205,10 +201,10 @@ final class SetPassing {
     }
 
     private void scheduleReview(long clockMillis) {
-        reviewMillis = Math.min(reviewMillis, clockMillis);
+        nextReviewMillis = Math.min(nextReviewMillis, clockMillis);
     }
 
     Deferred snapshot(List<LockName> admissions) {
-        return new Deferred(admissions, passes.snapshot(), reviewMillis, reviewedUpTo);
+        return new Deferred(admissions, passes.snapshot(), nextReviewMillis, reviewedUpTo);
     }
 }

@@ -11,15 +11,13 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Decides when a request may bypass a lock set that waits for a hold of the request's session. The
- * hold may belong to another caller in that session, so unlimited bypasses could starve the set.
+ * Limits how often requests may bypass a waiting lock set (a request for several locks at once). {@link SetPassing} considers a request if its session holds a lock that the set is waiting for. But that lock may be held by a different caller in the session, so unlimited bypasses could starve the set.
  * Owned by the state machine.
  *
- * <p>Such requests bypass the set in rounds that are guaranteed to end: see {@link #admits}. A
+ * <p>Such requests bypass the set in rounds that are guaranteed to end: see {@link #allowsBypass}. A
  * round is followed by a <i>pause</i>, in which requests wait so that the set can be granted. If
- * the set is still waiting after a pause, one of its blockers may need another lock, so a new round
- * begins. Pauses grow until they outlast holds that merely overlap. Their growth depends on how
- * long callers were seen to work, so time spent idle in one pause does not multiply the next.
+ * the set is still waiting after a pause, a caller that blocks it may need another lock, so a new round
+ * begins. <p>Pauses grow until they outlast the holds of independent callers, which end without needing another lock. The growth depends on how long callers were seen to be working, so idle time in one pause does not inflate the next.
  */
 final class SetRounds {
     private static final long FIRST_PAUSE_MILLIS = 50;
@@ -28,6 +26,7 @@ final class SetRounds {
     /** The value of {@link SetPass#roundToken} during a pause. */
     private static final long PAUSED = 0;
 
+    /** The value of {@link SetPass#passedLocks} that disables bypasses in name order. */
     private static final int ALL_LOCKS = -1;
 
     private final Sessions sessions;
@@ -44,15 +43,15 @@ final class SetRounds {
      * @param token the token that the claim would get
      * @param waitsForCaller whether the set is known to wait for the claim's caller
      */
-    @Nullable SetPass afterPass(
+    @Nullable SetPass stateAfterBypass(
             Claim set, Claim claim, long token, long clockMillis, BooleanSupplier waitsForCaller) {
         SetPass round =
                 Objects.requireNonNullElseGet(
-                        locks.passes().of(set),
+                        locks.setPasses().of(set),
                         () -> new SetPass(set.session(), set.number(), token, 0, 0, clockMillis));
-        int requestedLocks = SetPasses.bits(set, claim);
+        int requestedLocks = SetPasses.requestedLockMask(set, claim);
         boolean isNewRequest = !sessions.get(claim.session()).isWaiting(claim.number());
-        if (admits(round, set, requestedLocks, isNewRequest)) {
+        if (allowsBypass(round, set, requestedLocks, isNewRequest)) {
             return round.passedLocks() == ALL_LOCKS
                     ? round
                     : withPassedLocks(round, round.passedLocks() & ~requestedLocks);
@@ -66,18 +65,15 @@ final class SetRounds {
                         set.session(),
                         set.number(),
                         token,
-                        triesNameOrder(round) ? 0 : ALL_LOCKS,
+                        nextRoundUsesNameOrder(round) ? 0 : ALL_LOCKS,
                         round.pauseMillis(),
                         clockMillis)
                 : null;
     }
 
-    /**
-     * Starts a pause for a request that has to wait, unless one has begun, and returns when it
-     * ends.
-     */
+    /** Starts a pause in the bypasses of the set, unless one has already begun. Returns the cluster time at which the pause ends. */
     long pause(Claim set, long clockMillis) {
-        SetPass round = locks.passes().of(set);
+        SetPass round = locks.setPasses().of(set);
         if (round == null || round.roundToken() != PAUSED) {
             long previousPauseMillis = round == null ? 0 : round.pauseMillis();
             long workedMillis = round == null ? 0 : clockMillis - round.lastPassMillis();
@@ -95,7 +91,7 @@ final class SetRounds {
                             round == null ? 0 : round.passedLocks(),
                             pauseMillis,
                             clockMillis);
-            locks.passes().put(round);
+            locks.setPasses().put(round);
         }
         return endMillis(round);
     }
@@ -104,21 +100,21 @@ final class SetRounds {
      * Called before a hold ends. If the hold has lasted into a pause, its caller was still working,
      * so the pause is extended.
      */
-    void holdEnds(Claim claim, long clockMillis) {
-        Grant hold = locks.passes().isEmpty() ? null : locks.grantOf(claim);
+    void beforeHoldEnds(Claim claim, long clockMillis) {
+        Grant hold = locks.setPasses().isEmpty() ? null : locks.grantOf(claim);
         if (hold == null) {
             return;
         }
         for (LockName name : claim.names()) {
             Claim set = locks.get(name).head();
-            SetPass pause = set == null ? null : locks.passes().of(set);
+            SetPass pause = set == null ? null : locks.setPasses().of(set);
             if (set != null
                     && pause != null
                     && pause.roundToken() == PAUSED
                     && hold.sinceMillis() <= pause.lastPassMillis()) {
                 long workedMillis =
                         Math.min(pause.pauseMillis(), clockMillis - pause.lastPassMillis());
-                locks.passes()
+                locks.setPasses()
                         .put(
                                 new SetPass(
                                         set.session(),
@@ -132,11 +128,10 @@ final class SetRounds {
     }
 
     /**
-     * Whether the next round allows bypasses in name order. These let callers that lock in that
-     * order finish, but let others start over. The cluster cannot tell the two apart, so the rule
+     * Whether the next round allows bypasses in name order. Such bypasses help callers that lock in name order to finish. However, they also let callers that use another order begin a new sequence of locks, which delays the set. The cluster cannot tell the two kinds of caller apart, so the rule
      * is toggled each time the pause doubles.
      */
-    private static boolean triesNameOrder(SetPass pause) {
+    private static boolean nextRoundUsesNameOrder(SetPass pause) {
         return Long.numberOfLeadingZeros(pause.pauseMillis()) % 2 == 0;
     }
 
@@ -144,13 +139,8 @@ final class SetRounds {
         return pause.lastPassMillis() + pause.pauseMillis();
     }
 
-    /**
-     * Whether the current round allows a bypass. It does if an earlier waiter or a hold from before
-     * the round blocks the set anyway. It also does if the requested locks sort after a held lock
-     * of the set that is not marked in {@link SetPass#passedLocks}, which suffices for callers that
-     * lock in name order.
-     */
-    private boolean admits(SetPass round, Claim set, int requestedLocks, boolean isNewRequest) {
+    /** Whether the current round allows a bypass. There are two cases: <ul><li>The set is blocked anyway, by an earlier waiter or by a hold that {@linkplain #keepsRoundOpen keeps the round open}. <li>The bypass is in <i>name order</i>: the requested locks sort after one of the set's locks that is held and not marked in {@link SetPass#passedLocks}. This lets callers that lock in name order finish.</ul> */
+    private boolean allowsBypass(SetPass round, Claim set, int requestedLocks, boolean isNewRequest) {
         List<LockName> names = set.names();
         LockName firstRequested =
                 IntStream.range(0, names.size())
@@ -165,7 +155,7 @@ final class SetRounds {
                     (round.passedLocks() & (1 << at)) == 0
                             && lock.name().compareTo(firstRequested) < 0;
             if (!set.equals(lock.head())
-                    || (hold != null && (keepsOpen(round, hold, isNewRequest) || isInOrder))) {
+                    || (hold != null && (keepsRoundOpen(round, hold, isNewRequest) || isInOrder))) {
                 return true;
             }
         }
@@ -174,10 +164,9 @@ final class SetRounds {
 
     /**
      * Whether the hold keeps the round open. The first round lasts as long as the holds that
-     * predate it. A later round serves the caller whose request began it, so it admits only new
-     * requests.
+     * predate it. A later round exists to let one caller finish: the one whose request began the round. It therefore admits only new requests, not those already queued.
      */
-    private static boolean keepsOpen(SetPass round, Grant hold, boolean isNewRequest) {
+    private static boolean keepsRoundOpen(SetPass round, Grant hold, boolean isNewRequest) {
         return round.pauseMillis() == 0
                 ? hold.token() < round.roundToken()
                 : isNewRequest && hold.token() <= round.roundToken();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The holds of a shared lock in log order, and any pending upgrade from read to write.
+ * The holds of a read-write lock, semaphore or latch in log order, and any pending upgrade from read to write.
  *
  * <p>Shared with snapshots and copied on write like a {@link FairQueue}: mutators return the
  * instance to use from then on.
@@ -22,7 +22,7 @@ final class SharedHolds {
     private final boolean isLimitInherited;
 
     private final long generation;
-    private final LinkedHashMap<Key, HoldIndex.Sequenced> grants;
+    private final LinkedHashMap<Key, HoldIndex.SequencedHold> grants;
     private final HoldIndex index;
     private final @Nullable Claim upgrade;
     private int permits;
@@ -110,7 +110,7 @@ final class SharedHolds {
     }
 
     Stream<Grant> stream() {
-        return grants.values().stream().map(HoldIndex.Sequenced::hold);
+        return grants.values().stream().map(HoldIndex.SequencedHold::hold);
     }
 
     /** Returns the hold that began first, or null if there is none. */
@@ -129,7 +129,7 @@ final class SharedHolds {
         return holdOf(grants.get(new Key(owner, isWriter)));
     }
 
-    private static @Nullable Grant holdOf(HoldIndex.@Nullable Sequenced sequenced) {
+    private static @Nullable Grant holdOf(HoldIndex.@Nullable SequencedHold sequenced) {
         return sequenced == null ? null : sequenced.hold();
     }
 
@@ -156,7 +156,7 @@ final class SharedHolds {
     SharedHolds with(Grant grant, long currentGeneration) {
         SharedHolds holds = writableIn(currentGeneration);
         Key key = Key.of(grant.claim());
-        HoldIndex.Sequenced oldEntry = holds.grants.get(key);
+        HoldIndex.SequencedHold oldEntry = holds.grants.get(key);
         holds.grants.put(key, index.add(grant, oldEntry));
         holds.permits += permits(grant) - permits(holdOf(oldEntry));
         return holds;
@@ -164,7 +164,7 @@ final class SharedHolds {
 
     SharedHolds without(Claim claim, long currentGeneration) {
         SharedHolds holds = writableIn(currentGeneration);
-        HoldIndex.Sequenced removedEntry = holds.grants.remove(Key.of(claim));
+        HoldIndex.SequencedHold removedEntry = holds.grants.remove(Key.of(claim));
         if (removedEntry == null) {
             throw new IllegalStateException("invariant broken: a hold is known");
         }

@@ -1,9 +1,6 @@
 package io.raftlock.server.lock;
 
-/**
- * Tokens with which a client reacquires its cached lock. They are the positions after the last
- * command of a log entry, which no grant ever uses.
- */
+/** A range of fencing tokens that a client uses to reacquire its cached lock without contacting the cluster. They are spare because they are the {@linkplain LogPosition log positions} after the last command of an entry, which no grant ever uses. */
 public record SpareTokens(long first, int count) {
     public static final SpareTokens NONE = new SpareTokens(0, 0);
 

@@ -10,8 +10,7 @@ import io.raftlock.protocol.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the commands for latches and resized semaphores, and deletes both when their lifetime
- * ends. Owned by the state machine.
+ * Applies the commands for latches and resized semaphores. Both are <i>stored</i> independently of any session, and are deleted when their lifetime ends. Owned by the state machine.
  */
 final class StoredCommands {
     private final Locks locks;
@@ -41,7 +40,7 @@ final class StoredCommands {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         if (isUsedAsOtherKind(name, LockMode.Kind.SEMAPHORE)
-                || (rules.storesOnlyWhatWasWritten() && latches.has(name))) {
+                || (rules.usesFormat6StorageRules() && latches.has(name))) {
             return new Outcome.Refused(ErrorCode.WRONG_KIND);
         }
         SemaphoreLimit oldLimit = limits.find(name);
@@ -53,7 +52,7 @@ final class StoredCommands {
                 new SemaphoreLimit(
                         name,
                         resize.permits(),
-                        oldLimit == null ? creator(session) : oldLimit.client(),
+                        oldLimit == null ? chargedClient(session) : oldLimit.client(),
                         newDeadline(
                                 resize.lifetimeMillis(),
                                 oldLimit == null ? 0 : oldLimit.deadlineMillis())));
@@ -62,10 +61,10 @@ final class StoredCommands {
     }
 
     private @Nullable Outcome refusalForNewLimit(Session session, LockName name) {
-        if (!rules.storesOnlyWhatWasWritten()) {
+        if (!rules.usesFormat6StorageRules()) {
             return limits.isFull() ? new Outcome.Refused(ErrorCode.LIMIT_REACHED) : null;
         }
-        return limits.hasShareFor(creator(session))
+        return limits.hasShareFor(chargedClient(session))
                 ? quotas.refusalForStored(session, name, Quota.Resource.SEMAPHORES)
                 : tableFull("resized semaphores");
     }
@@ -121,13 +120,14 @@ final class StoredCommands {
                         (oldLatch == null ? countDown.count() : oldLatch.remaining())
                                 - countDown.by());
         if (countDown.by() > 0) {
-            Outcome noRoom = oldLatch == null ? refusalForNewLatch(session, name, remaining) : null;
-            if (noRoom != null) {
-                return noRoom;
+            Outcome capacityRefusal = oldLatch == null ? refusalForNewLatch(session, name, remaining) : null;
+            if (capacityRefusal != null) {
+                return capacityRefusal;
             }
             store(session, countDown, oldLatch, remaining);
         }
         if (remaining == 0) {
+            // An open latch is a lock with enough permits for all its waiters.
             locks.resize(name, LockMode.MAX_PERMITS, false);
             claims.admitWaiters(at, name);
         }
@@ -142,7 +142,7 @@ final class StoredCommands {
         if (oldLatch != null
                 && !oldLatch.isOpen()
                 && remaining == 0
-                && rules.storesOnlyWhatWasWritten()) {
+                && rules.usesFormat6StorageRules()) {
             // Reinsert the latch, so that its age for eviction counts from when it opens.
             latches.remove(countDown.name());
         }
@@ -151,7 +151,7 @@ final class StoredCommands {
                         countDown.name(),
                         countDown.count(),
                         remaining,
-                        oldLatch == null ? creator(session) : oldLatch.client(),
+                        oldLatch == null ? chargedClient(session) : oldLatch.client(),
                         newDeadline(
                                 countDown.lifetimeMillis(),
                                 oldLatch == null ? 0 : oldLatch.deadlineMillis())));
@@ -159,7 +159,7 @@ final class StoredCommands {
 
     /** Returns why a latch with this count cannot be read or awaited, or null if it can. */
     @Nullable ErrorCode refusalForLatch(LockName name, int count) {
-        if (!rules.storesOnlyWhatWasWritten() && !latches.has(name)) {
+        if (!rules.usesFormat6StorageRules() && !latches.has(name)) {
             if (!latches.makeRoom()) {
                 return ErrorCode.LIMIT_REACHED;
             }
@@ -177,12 +177,12 @@ final class StoredCommands {
     }
 
     private @Nullable Outcome refusalForNewLatch(Session session, LockName name, int remaining) {
-        Outcome overQuota = quotas.refusalForStored(session, name, Quota.Resource.LATCHES);
-        if (overQuota != null) {
-            return overQuota;
+        Outcome quotaRefusal = quotas.refusalForStored(session, name, Quota.Resource.LATCHES);
+        if (quotaRefusal != null) {
+            return quotaRefusal;
         }
-        boolean hasShare = remaining == 0 || latches.hasShareFor(creator(session));
-        return hasShare && latches.makeRoom() ? null : tableFull("latches");
+        boolean isWithinClientShare = remaining == 0 || latches.hasShareFor(chargedClient(session));
+        return isWithinClientShare && latches.makeRoom() ? null : tableFull("latches");
     }
 
     private void deleteLatch(LogPosition at, LockName name) {
@@ -196,13 +196,13 @@ final class StoredCommands {
                     new Outcome.Refused(
                             ErrorCode.CANCELLED,
                             "the latch was deleted, or its lifetime ended, before it opened");
-            latchLock.waiting().forEach(waiter -> claims.refuseWaiter(waiter, refusal));
+            latchLock.waiters().forEach(waiter -> claims.refuseWaiter(waiter, refusal));
             locks.resize(name, 0, false);
             claims.admitWaiters(at, name);
         }
     }
 
-    // -- both
+    // -- deletion and expiry
 
     Outcome delete(LogPosition at, Request.Delete delete) {
         return switch (delete.of()) {
@@ -286,8 +286,8 @@ final class StoredCommands {
         return lock != null && lock.kind() != kind;
     }
 
-    private String creator(Session session) {
-        return rules.storesOnlyWhatWasWritten() ? session.usage().name() : "";
+    private String chargedClient(Session session) {
+        return rules.usesFormat6StorageRules() ? session.usage().name() : "";
     }
 
     private static Outcome tableFull(String tableName) {

@@ -4,9 +4,9 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Quota;
 
 /**
- * State that outlives the session that made it.
+ * A latch, resized semaphore or reservation: state that stays stored after the session that created it has ended.
  *
- * @param client the client whose quota it counts against; empty if it is older than format 6
+ * @param client the client whose quota it counts against; empty if the entry is older than format 6
  * @param count the initial count of a latch, or the permits of a semaphore; 1 for a reservation
  * @param remaining the current count of a latch; 0 for other kinds
  * @param deadlineMillis when it ends, on the cluster clock; 0 for never

@@ -12,8 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Indexes all {@link StoredEntry stored entries} by name and deadline, counts them, and charges
- * them to their clients and prefixes. Derived from the tables that own the entries.
+ * Indexes all {@link StoredEntry stored entries} by name and deadline, counts them, and charges them to the quotas of their clients and name prefixes. Derived from the tables that own the entries.
  */
 final class StoredIndex {
     private static final Comparator<StoredEntry> BY_NAME =
@@ -47,7 +46,7 @@ final class StoredIndex {
         if (entry.deadlineMillis() != 0 && entry.kind() != StoredEntry.Kind.RESERVATION) {
             byDeadline.add(entry);
         }
-        count(entry, 1);
+        updateCounts(entry, 1);
     }
 
     void remove(StoredEntry entry) {
@@ -58,16 +57,16 @@ final class StoredIndex {
                                 ? null
                                 : entries.stream().filter(each -> !each.equals(entry)).toList());
         byDeadline.remove(entry);
-        count(entry, -1);
+        updateCounts(entry, -1);
     }
 
-    private void count(StoredEntry entry, int delta) {
+    private void updateCounts(StoredEntry entry, int delta) {
         counts.merge(entry.kind(), delta, Integer::sum);
         footprint.add(delta * Footprint.ofStored(entry));
         if (!entry.client().isEmpty()) {
             clients.add(entry.client(), entry.kind().resource(), delta);
         }
-        // A prefix counts a reservation as the lock that it holds.
+        // A reservation's lock already counts against the prefix quotas.
         if (entry.kind() != StoredEntry.Kind.RESERVATION) {
             prefixes.add(entry.name(), entry.kind().resource(), delta);
         }

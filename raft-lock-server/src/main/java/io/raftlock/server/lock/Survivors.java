@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The sessionless state that survives a restore. The restored cluster's clock starts at 0, and each
+ * The sessionless state that survives a restore from a backup. The restored cluster's clock starts at 0, and each
  * deadline keeps its remaining time, because the age of the backup is unknown.
  */
 public final class Survivors {
@@ -51,7 +51,7 @@ public final class Survivors {
     /**
      * Returns the locks that stay reserved when all sessions end.
      *
-     * @param epochBase the epoch base of the restored cluster
+     * @param epochBase the offset that the restored cluster adds to all its tokens
      */
     public List<LockRecord> reservations(long epochBase) {
         long token = Epoch.tokenOfRestoredReservation(epochBase);
@@ -64,7 +64,7 @@ public final class Survivors {
         for (LockRecord lock : backup.locks()) {
             for (Grant hold : lock.holds()) {
                 Grant reservation =
-                        hold.withoutSession(
+                        hold.remainingReservation(
                                 backup.clockMillis(), clients.get(hold.claim().session()));
                 if (reservation != null) {
                     reservations.add(

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
  * Tracks how much of a bounded table each client has taken, so that no client can take all of it.
  */
 final class TableShares {
-    /** A table is nearly full once its free space is at most its capacity divided by this. */
+    /** A table is nearly full once at most {@code capacity / RESERVE_DIVISOR} slots are free. */
     private static final int RESERVE_DIVISOR = 10;
 
     private final int capacity;

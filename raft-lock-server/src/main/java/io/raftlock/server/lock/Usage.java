@@ -5,15 +5,15 @@ import io.raftlock.protocol.Quota;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-/** The quota usage of one client or prefix. */
+/** The quota usage of one client or lock name prefix. */
 final class Usage {
-    private static final int CODES =
+    private static final int RESOURCE_CODE_COUNT =
             Stream.of(Quota.Resource.values()).mapToInt(Quota.Resource::code).max().orElse(0) + 1;
 
-    private static final int[] ZERO = new int[CODES];
+    private static final int[] ZERO = new int[RESOURCE_CODE_COUNT];
 
     private final String name;
-    private final int[] byCode = new int[CODES];
+    private final int[] byCode = new int[RESOURCE_CODE_COUNT];
 
     Usage(String name) {
         this.name = name;
@@ -27,7 +27,7 @@ final class Usage {
         byCode[resource.code()] += delta;
     }
 
-    /** Returns the amount; 0 for resources that only the leader counts. */
+    /** Returns the amount; 0 for resources that the leader counts outside the state machine, such as connections. */
     int of(Quota.Resource resource) {
         return byCode[resource.code()];
     }

@@ -22,18 +22,17 @@ import java.util.stream.StreamSupport;
 
 /**
  * A single breadth-first traversal of a claim's wait-for graph. Edges lead from a wait to the holds
- * of its locks, or to the set that keeps a lock free, and from a hold to the waits that may delay
+ * of its locks, or, if a lock is free, to the lock set that heads its queue. Edges also lead from a hold to the waits that may delay
  * its release.
  *
- * <p>An application can keep one grant while it requests another, without the cluster knowing. The
- * {@link Scope} determines which waits count. The state must not change during a traversal.
+ * <p>The cluster cannot always tell which waits delay a release, because an application can hold a lock as one {@link Owner} while it requests another lock as a different one. The {@link Scope} determines what is assumed. The state must not change during a traversal.
  */
 final class WaitWalk {
     /** Which requests are assumed to delay the release of a hold. */
     enum Scope {
-        /** The untimed wait of the hold's owner. */
+        /** The wait of the hold's owner, if that wait has no timeout. */
         OWNER,
-        /** The owner's requests, and those nested in the hold. */
+        /** The owner's requests, and those {@linkplain Claim#nestedIn nested} in the hold. */
         CALLER,
         /** The owner's requests, and all later requests of the same session. */
         SESSION,
@@ -57,7 +56,7 @@ final class WaitWalk {
     /**
      * For each session, the request number after which all waits have been added to the frontier.
      */
-    private final LinkedHashMap<SessionId, Long> queuedAfter = new LinkedHashMap<>();
+    private final LinkedHashMap<SessionId, Long> frontierLowerBounds = new LinkedHashMap<>();
 
     WaitWalk(Sessions sessions, Locks locks, WorkBudget.Search search, Scope scope) {
         this.sessions = sessions;
@@ -68,7 +67,7 @@ final class WaitWalk {
 
     /** Whether the set waits for a hold whose release the request may delay. */
     boolean waitsFor(Claim set, Claim request) {
-        return finds(set, wait -> false, hold -> mayDelayRelease(request, hold));
+        return anyMatch(set, wait -> false, hold -> mayDelayRelease(request, hold));
     }
 
     private boolean mayDelayRelease(Claim request, Grant hold) {
@@ -82,13 +81,13 @@ final class WaitWalk {
                 || switch (scope) {
                     case OWNER -> false;
                     case CALLER -> session.isNested(request, hold, search);
-                    case SESSION, CLIENT -> session.blockedAfter(hold.claim()) < request.number();
+                    case SESSION, CLIENT -> session.lowerBoundOfDelayingWaits(hold.claim()) < request.number();
                 };
     }
 
     /** Returns whether any reachable wait or hold matches, stopping at the first match. */
-    boolean finds(Claim from, Predicate<Claim> waitMatcher, Predicate<Grant> holdMatcher) {
-        frontier.add(List.of(from).iterator());
+    boolean anyMatch(Claim start, Predicate<Claim> waitMatcher, Predicate<Grant> holdMatcher) {
+        frontier.add(List.of(start).iterator());
         while (!(frontier.isEmpty() && unfollowedKeyOwners.isEmpty()) && search.step()) {
             if (frontier.isEmpty()) {
                 followKeyOwner();
@@ -100,14 +99,14 @@ final class WaitWalk {
             }
             Claim wait = frontier.element().next();
             if (visitedWaits.add(wait)
-                    && (waitMatcher.test(wait) || findsHold(wait, holdMatcher))) {
+                    && (waitMatcher.test(wait) || anyHoldMatches(wait, holdMatcher))) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean findsHold(Claim wait, Predicate<Grant> holdMatcher) {
+    private boolean anyHoldMatches(Claim wait, Predicate<Grant> holdMatcher) {
         for (LockName name : wait.names()) {
             Lock lock = search.step() && visitedLocks.add(name) ? locks.find(name) : null;
             if (lock == null || lock.kind() == LockMode.Kind.LATCH) {
@@ -134,24 +133,24 @@ final class WaitWalk {
             followKey(hold.keyOwner());
             return;
         }
-        Claim holderWait = sessions.blocked().waitOfHolder(hold);
+        Claim holderWait = sessions.blockedOwners().waitOfHolder(hold);
         if (holderWait != null) {
             frontier.addFirst(List.of(holderWait).iterator());
         }
         Claim claim = hold.claim();
-        long alreadyQueuedAfter = queuedAfter.getOrDefault(claim.session(), Long.MAX_VALUE);
+        long previousLowerBound = frontierLowerBounds.getOrDefault(claim.session(), Long.MAX_VALUE);
         Session session = sessions.get(claim.session());
-        long blockedAfter = session.blockedAfter(claim);
+        long lowerBound = session.lowerBoundOfDelayingWaits(claim);
         if (scope == Scope.CALLER) {
             // Filter lazily, so that a session with many waits does not use up the steps needed for
             // the set's other locks.
             frontier.add(
-                    meteredStream(session.waitsBetween(blockedAfter, Long.MAX_VALUE))
+                    meteredStream(session.waitsBetween(lowerBound, Long.MAX_VALUE))
                             .filter(wait -> mayDelayRelease(wait, hold))
                             .iterator());
-        } else if (scope != Scope.OWNER && blockedAfter < alreadyQueuedAfter) {
-            queuedAfter.put(claim.session(), blockedAfter);
-            frontier.add(session.waitsBetween(blockedAfter, alreadyQueuedAfter).iterator());
+        } else if (scope != Scope.OWNER && lowerBound < previousLowerBound) {
+            frontierLowerBounds.put(claim.session(), lowerBound);
+            frontier.add(session.waitsBetween(lowerBound, previousLowerBound).iterator());
         }
     }
 
@@ -162,7 +161,7 @@ final class WaitWalk {
     }
 
     /**
-     * Adds the waits of the next user whose key was visited. They come last, as a user may have
+     * Adds to the frontier the waits of the next user who owns a visited Redis key. These waits are followed last, as a user may have
      * many sessions.
      */
     private void followKeyOwner() {
@@ -173,8 +172,7 @@ final class WaitWalk {
     }
 
     /**
-     * Streams the elements at one search step each. The collection's own stream might count them
-     * all first.
+     * Streams the elements, charging one search step for each. Avoids {@link Collection#stream}, which might traverse the whole collection to compute its size.
      */
     private <T> Stream<T> meteredStream(Collection<T> elements) {
         return StreamSupport.stream(

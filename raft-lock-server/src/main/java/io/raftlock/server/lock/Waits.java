@@ -59,9 +59,9 @@ final class Waits {
         }
         // Only an owner that others wait for can be part of a cycle.
         boolean holdsAnything = session.hasHolds(claim) || !claim.lock().terms().inUse().isEmpty();
-        BlockedOwners blocked = sessions.blocked();
+        BlockedOwners blocked = sessions.blockedOwners();
         List<Deadlocks.Link> cycle = List.of();
-        if (rules.letsHoldersPassSets()) {
+        if (rules.letsHoldersBypassSets()) {
             if (holdsAnything) {
                 cycle = Deadlocks.closedBy(claim, locks, blocked, budget.search());
             }
@@ -74,14 +74,14 @@ final class Waits {
                         ErrorCode.DEADLOCK, DeadlockText.of(cycle, sessions::client, rules));
     }
 
-    /** Breaks the deadlocks caused by shrinking a semaphore. Each involves one of its holders. */
+    /** Breaks the deadlocks caused by shrinking a semaphore. Every such deadlock involves a holder of the semaphore. */
     void refuseDeadlocked(LogPosition at, LockName name) {
         Lock lock = locks.find(name);
         if (lock == null || lock.waiterCount() == 0) {
             return;
         }
-        for (Grant hold : sessions.blocked().holdsOfBlockedOwners(lock, null, budget.search())) {
-            Claim wait = sessions.blocked().waitOfHolder(hold);
+        for (Grant hold : sessions.blockedOwners().holdsOfBlockedOwners(lock, null, budget.search())) {
+            Claim wait = sessions.blockedOwners().waitOfHolder(hold);
             Outcome.Refused refusal =
                     wait == null ? null : refusalForWait(sessions.get(wait.session()), wait);
             if (wait != null && refusal != null) {

@@ -55,7 +55,7 @@
  * <ul>
  *   <li>{@link Waits} refuses waits that could never end. {@link Deadlocks} searches the {@link
  *       BlockedOwners}, and {@link DeadlockText} writes the message.
- *   <li>{@link SetPassing} lets a request bypass ("pass") a set that is waiting for its caller,
+ *   <li>{@link SetPassing} lets a request bypass ("pass") a set that is waiting for the requester,
  *       using {@link SetQueues} and {@link WaitWalk}.
  *   <li>{@link SetRounds} keeps bypasses from starving the set, with a {@link SetPass} per set in
  *       {@link SetPasses}.

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * thread, read by any thread.
  */
 public final class ClusterClock {
-    private record Base(long millis, long atNanos, boolean running) {}
+    private record Base(long millis, long atNanos, boolean isRunning) {}
 
     /**
      * The reading from which the clock advances. It is a single object, so that readers never see a
@@ -26,6 +26,7 @@ public final class ClusterClock {
      * resumes no earlier than where it stopped.
      */
     public void start(long term, long stampMillis, long nowNanos) {
+        // The reading at which the clock stopped, if this node is resuming its own term.
         long stoodMillis = term == lastTerm ? millis(nowNanos) : 0;
         lastTerm = term;
         base = new Base(Math.max(stampMillis, stoodMillis), nowNanos, true);
@@ -39,7 +40,7 @@ public final class ClusterClock {
     /** Returns the cluster clock in milliseconds. */
     public long millis(long nowNanos) {
         Base current = base;
-        return current.running
+        return current.isRunning
                 ? current.millis + TimeUnit.NANOSECONDS.toMillis(nowNanos - current.atNanos)
                 : current.millis;
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Keep-alives waiting for the next leadership confirmation round. Any thread may add; the tick
+ * Keep-alives waiting for the leader to confirm its leadership with a majority. Any thread may add; the tick
  * thread drains the queue. There may be many thousands per second, so only the first of a batch
  * wakes the tick thread.
  */

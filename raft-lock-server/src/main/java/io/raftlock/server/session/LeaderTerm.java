@@ -26,8 +26,7 @@ import java.util.function.Consumer;
  * time-limited holds. Owned by the tick thread. Callbacks from other threads are posted to the tick
  * thread, and ignored once the term has ended.
  *
- * <p>Keep-alives are answered in <i>rounds</i>, each of which confirms leadership with a majority
- * once. In this class, {@code nowNanos} is monotonic time, {@code leaderNanos} is {@link
+ * <p>Keep-alives are answered in <i>rounds</i>, and all keep-alives of a round share one confirmation of leadership by a majority. A session is <i>silent</i> while the leader receives nothing from it. In this class, {@code nowNanos} is monotonic time, {@code leaderNanos} is {@link
  * LeaderTime}, and {@code clockMillis} is the {@link ClusterClock}.
  */
 final class LeaderTerm {
@@ -40,11 +39,10 @@ final class LeaderTerm {
     static final long ROUND_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long IDLE_STAMP_MILLIS = 1_000;
+    private static final long IDLE_STAMP_INTERVAL_MILLIS = 1_000;
 
     /**
-     * A session gets a {@linkplain TtlCheckpoints TTL checkpoint} when it has been silent for its
-     * TTL divided by this.
+     * A session gets a {@linkplain TtlCheckpoints TTL checkpoint} when it has been silent for {@code TTL / CHECKPOINT_DIVISOR}.
      */
     private static final int CHECKPOINT_DIVISOR = 3;
 
@@ -54,11 +52,11 @@ final class LeaderTerm {
      */
     private static final long MAX_FAILOVER_EXTENSION_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The failover extension is the TTL divided by this, up to the maximum. */
+    /** The failover extension is {@code TTL / FAILOVER_EXTENSION_DIVISOR}, up to the maximum. */
     private static final int FAILOVER_EXTENSION_DIVISOR = 4;
 
     /** The maximum number of session expiries, and of hold expiries, in flight at once. */
-    private final int maxExpiring;
+    private final int maxExpiriesInFlight;
 
     private final long term;
     private final LeaderLog log;
@@ -98,9 +96,9 @@ final class LeaderTerm {
             LastHeard lastHeard,
             KeepAliveInbox keepAlives,
             Executor tickThread,
-            int maxExpiring,
+            int maxExpiriesInFlight,
             long nowNanos) {
-        this.maxExpiring = maxExpiring;
+        this.maxExpiriesInFlight = maxExpiriesInFlight;
         this.term = term;
         this.log = log;
         this.lastHeard = lastHeard;
@@ -150,6 +148,7 @@ final class LeaderTerm {
         }
     }
 
+    /** Starts the session's {@link Timer}. */
     private void watch(SessionId session, long ttlNanos, long sinceNanos, long minDeadlineNanos) {
         long checkpointNanos = sinceNanos + ttlNanos / CHECKPOINT_DIVISOR;
         timers.set(
@@ -198,7 +197,7 @@ final class LeaderTerm {
      * Starts a confirmation round for all pending keep-alives, unless a round is in flight or
      * started too recently. Returns the delay until the next call, at most {@code maxNanos}.
      */
-    long confirm(long nowNanos, long maxNanos) {
+    long startRoundIfDue(long nowNanos, long maxNanos) {
         if (isRoundInFlight || !keepAlives.hasWaiting()) {
             return maxNanos;
         }
@@ -265,10 +264,10 @@ final class LeaderTerm {
     void reviewSessions(long leaderNanos) {
         boolean supportsCheckpoints =
                 log.read(LockStateMachine::format) >= Command.Kind.CHECKPOINT_TTL.format();
-        Timer timer = timers.due(leaderNanos);
-        while (timer != null && expiringSessions.size() < maxExpiring && checkpoints.hasRoom()) {
+        Timer timer = timers.firstDue(leaderNanos);
+        while (timer != null && expiringSessions.size() < maxExpiriesInFlight && checkpoints.hasRoom()) {
             review(timer, leaderNanos, supportsCheckpoints);
-            timer = timers.due(leaderNanos);
+            timer = timers.firstDue(leaderNanos);
         }
     }
 
@@ -281,7 +280,7 @@ final class LeaderTerm {
         boolean mayCheckpoint = supportsCheckpoints && !checkpoints.contains(timer.session());
         if (deadlineNanos - leaderNanos <= 0) {
             timers.set(timer.dueAt(leaderNanos + RETRY_NANOS));
-            expire(timer.session());
+            proposeExpiry(timer.session());
         } else if (mayCheckpoint && checkpointNanos - leaderNanos <= 0) {
             timers.set(timer.dueAt(earlier(deadlineNanos, leaderNanos + RETRY_NANOS)));
             checkpointTtl(timer.session(), leaderNanos - silentSinceNanos);
@@ -319,7 +318,7 @@ final class LeaderTerm {
         }
     }
 
-    private void expire(SessionId session) {
+    private void proposeExpiry(SessionId session) {
         Expiry previousExpiry = expiringSessions.get(session);
         Optional<Long> lastCommand = lastCommand(session);
         if (lastCommand.isEmpty() || (previousExpiry != null && previousExpiry.isInFlight)) {
@@ -330,10 +329,10 @@ final class LeaderTerm {
         expiringSessions.put(session, expiry);
         propose(
                 new Command.ExpireSession(session, lastCommand.get()),
-                verdict -> expiryEnded(session, verdict));
+                verdict -> onExpiryVerdict(session, verdict));
     }
 
-    private void expiryEnded(SessionId session, Verdict verdict) {
+    private void onExpiryVerdict(SessionId session, Verdict verdict) {
         Expiry expiry = expiringSessions.get(session);
         if (expiry == null) {
             return;
@@ -351,11 +350,11 @@ final class LeaderTerm {
     // -- hold time limits
 
     void expireHolds(long clockMillis) {
-        int freeSlots = maxExpiring - expiringHolds.size();
+        int freeSlots = maxExpiriesInFlight - expiringHolds.size();
         for (Command.ExpireHold command : overdueHolds(clockMillis)) {
             if (freeSlots > 0 && expiringHolds.add(command)) {
                 freeSlots--;
-                propose(command, verdict -> holdExpiryEnded(command, verdict));
+                propose(command, verdict -> onHoldExpiryVerdict(command, verdict));
             }
         }
     }
@@ -364,7 +363,7 @@ final class LeaderTerm {
      * Proposes the next batch of hold expiries as soon as the current batch completes, without
      * waiting for the next tick.
      */
-    private void holdExpiryEnded(Command.ExpireHold command, Verdict verdict) {
+    private void onHoldExpiryVerdict(Command.ExpireHold command, Verdict verdict) {
         expiringHolds.remove(command);
         if (expiringHolds.isEmpty() && verdict.kind() == Verdict.Kind.DONE) {
             expireHolds(log.read(LockStateMachine::clockMillis));
@@ -372,31 +371,31 @@ final class LeaderTerm {
     }
 
     private List<Command.ExpireHold> overdueHolds(long clockMillis) {
-        return log.read(state -> state.overdueHolds(clockMillis, maxExpiring));
+        return log.read(state -> state.overdueHolds(clockMillis, maxExpiriesInFlight));
     }
 
     /**
      * Proposes a timestamp entry if the state machine has deferred work, or if the log is idle
      * while a deadline is pending. This bounds how far a failover can extend a hold's time limit.
      */
-    void stamp(long clockMillis) {
+    void proposeStampIfDue(long clockMillis) {
         if (isStampInFlight || !log.read(state -> isStampDue(state, clockMillis))) {
             return;
         }
         isStampInFlight = true;
-        propose(new Command.Stamp(), this::stampEnded);
+        propose(new Command.Stamp(), this::onStampVerdict);
     }
 
-    private void stampEnded(Verdict verdict) {
+    private void onStampVerdict(Verdict verdict) {
         isStampInFlight = false;
         if (verdict.kind() == Verdict.Kind.DONE) {
-            stamp(log.read(LockStateMachine::clockMillis));
+            proposeStampIfDue(log.read(LockStateMachine::clockMillis));
         }
     }
 
     private static boolean isStampDue(LockStateMachine state, long clockMillis) {
         return state.hasDeferredWork(clockMillis)
-                || (state.hasDeadlines() && clockMillis - state.clockMillis() >= IDLE_STAMP_MILLIS);
+                || (state.hasDeadlines() && clockMillis - state.clockMillis() >= IDLE_STAMP_INTERVAL_MILLIS);
     }
 
     // -- formats
@@ -406,10 +405,10 @@ final class LeaderTerm {
      * hold-format} setting prevents it.
      */
     void raiseFormat() {
-        int format = log.unheldFormatOfAll();
-        if (!isFormatChangeInFlight && format > log.read(LockStateMachine::format)) {
+        int highestAllowedFormat = log.unheldFormatOfAll();
+        if (!isFormatChangeInFlight && highestAllowedFormat > log.read(LockStateMachine::format)) {
             isFormatChangeInFlight = true;
-            propose(new Command.RaiseFormat(format), result -> isFormatChangeInFlight = false);
+            propose(new Command.RaiseFormat(highestAllowedFormat), result -> isFormatChangeInFlight = false);
         }
     }
 }

@@ -9,12 +9,12 @@ public final class LeaderTime {
     /**
      * Leader time as of the last tick.
      *
-     * @param missedNanos the total monotonic time excluded so far
+     * @param pausedNanos the total monotonic time excluded so far
      * @param limitNanos the cap on leader time until the next tick. A keep-alive read after a
      *     pause, but before the tick that detects it, must not get a timestamp that includes the
      *     pause
      */
-    private record Tick(long missedNanos, long limitNanos) {}
+    private record Tick(long pausedNanos, long limitNanos) {}
 
     private volatile Tick lastTick;
 
@@ -26,18 +26,18 @@ public final class LeaderTime {
     /** Converts a monotonic time to leader time. */
     public long at(long nowNanos) {
         Tick tick = lastTick;
-        long leaderNanos = nowNanos - tick.missedNanos;
+        long leaderNanos = nowNanos - tick.pausedNanos;
         return leaderNanos - tick.limitNanos > 0 ? tick.limitNanos : leaderNanos;
     }
 
     /**
      * Records a tick.
      *
-     * @param missedNanos how long the process was paused since the last tick
+     * @param pausedNanos how long the process was paused since the last tick
      * @param nextTickNanos the maximum time until the next tick
      */
-    void ticked(long nowNanos, long missedNanos, long nextTickNanos) {
-        long totalMissedNanos = lastTick.missedNanos + missedNanos;
-        lastTick = new Tick(totalMissedNanos, nowNanos - totalMissedNanos + nextTickNanos);
+    void ticked(long nowNanos, long pausedNanos, long nextTickNanos) {
+        long totalPausedNanos = lastTick.pausedNanos + pausedNanos;
+        lastTick = new Tick(totalPausedNanos, nowNanos - totalPausedNanos + nextTickNanos);
     }
 }

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 @FunctionalInterface
 interface Proposals {
     /**
-     * Proposes the command. The verdict is delivered once, on the tick thread, unless the term ends
+     * Proposes the command. The callback receives the result once, on the tick thread, unless the term ends
      * first.
      */
-    void propose(Command command, Consumer<Verdict> verdict);
+    void propose(Command command, Consumer<Verdict> callback);
 }

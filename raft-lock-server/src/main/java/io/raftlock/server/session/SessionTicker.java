@@ -13,8 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Confirms keep-alives, and expires sessions and time-limited holds, while this node is the leader.
- * Owned by the tick thread, to which other threads post. The current time is always passed as an
- * argument.
+ * Owned by the tick thread, to which other threads post. The current time is always passed as an argument. <p>A <i>pause</i> is a period in which this process did not run, as during a long garbage collection. Pauses are normally excluded from {@link LeaderTime}, which measures TTLs. The process is <i>starved</i> if it has recently spent much more time paused than running.
  */
 public final class SessionTicker {
     /** How often sessions and holds are checked for expiry. */
@@ -28,16 +27,13 @@ public final class SessionTicker {
 
     private static final long MAX_EXPIRY_SUSPENSION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /**
-     * The {@link LeaderTime} after which sessions are checked for expiry even if every tick is
-     * late.
-     */
+    /** The longest interval, in leader time, between two checks for expired sessions. It applies when every tick is late, which would otherwise suspend expiry indefinitely. */
     private static final long MAX_REVIEW_GAP_NANOS = 10 * TICK_NANOS;
 
     /** How much of each pause counts as leader time while the process is starved. */
     private static final long STARVED_PAUSE_NANOS = 10 * TICK_NANOS;
 
-    /** The process is starved if it has recently been paused this much longer than it has run. */
+    /** The value of {@link #starvationNanos} from which the process counts as starved. */
     private static final long STARVATION_THRESHOLD_NANOS = 4 * STARVED_PAUSE_NANOS;
 
     private final LeaderLog log;
@@ -60,12 +56,11 @@ public final class SessionTicker {
     private long intervalNanos = TICK_NANOS;
 
     /**
-     * The monotonic time until which expiry is suspended after a pause, so that the sockets can be
-     * read first.
+     * The monotonic time until which expiry is suspended after a pause, so that the keep-alives that arrived during the pause can be read first.
      */
     private long expirySuspendedUntilNanos;
 
-    /** Leader time of the last review of sessions. */
+    /** The leader time of the last check for expired sessions. */
     private long lastReviewNanos;
 
     /**
@@ -161,7 +156,7 @@ public final class SessionTicker {
     }
 
     /**
-     * Runs the work that is due. Must be called after any other method. Returns the delay until the
+     * Runs one turn of the {@link TickLoop}: all the work that is due. Must be called after any other method. Returns the delay until the
      * next call in nanoseconds, at most {@link #IDLE_TICK_NANOS}.
      */
     public long turn(long nowNanos) {
@@ -174,7 +169,7 @@ public final class SessionTicker {
         }
         long untilTickNanos = lastTickNanos + intervalNanos - nowNanos;
         if (leaderTerm != null) {
-            return leaderTerm.confirm(nowNanos, untilTickNanos);
+            return leaderTerm.startRoundIfDue(nowNanos, untilTickNanos);
         }
         while (keepAlives.hasWaiting()) {
             keepAlives.takeAll().forEach(keepAlive -> keepAlive.reply().unconfirmed());
@@ -190,16 +185,16 @@ public final class SessionTicker {
         reviewSessions(leaderTerm, nowNanos);
         long clockMillis = clock.millis(nowNanos);
         leaderTerm.expireHolds(clockMillis);
-        leaderTerm.stamp(clockMillis);
+        leaderTerm.proposeStampIfDue(clockMillis);
     }
 
     private void reviewSessions(LeaderTerm term, long nowNanos) {
         long leaderNanos = leaderTime.at(nowNanos);
-        boolean hasReadSockets = nowNanos - expirySuspendedUntilNanos >= 0;
-        if (hasReadSockets || leaderNanos - lastReviewNanos > MAX_REVIEW_GAP_NANOS) {
+        boolean isSuspensionOver = nowNanos - expirySuspendedUntilNanos >= 0;
+        if (isSuspensionOver || leaderNanos - lastReviewNanos > MAX_REVIEW_GAP_NANOS) {
             // Keep-alives from the last pause may be unread, so check deadlines against a time
             // before that pause.
-            term.reviewSessions(hasReadSockets ? leaderNanos : lastReviewNanos);
+            term.reviewSessions(isSuspensionOver ? leaderNanos : lastReviewNanos);
             lastReviewNanos = leaderNanos;
         }
     }
@@ -229,7 +224,7 @@ public final class SessionTicker {
      * Returns how much of the next pause counts as leader time. A starved process reads its sockets
      * between pauses, and would keep dead sessions for many TTLs if it excluded every pause. The
      * amount is fixed in advance, so that the timestamp of a keep-alive read after the pause
-     * already includes it.
+     * already includes that amount.
      */
     private long countedPauseNanos() {
         return starvationNanos >= STARVATION_THRESHOLD_NANOS ? STARVED_PAUSE_NANOS : 0;

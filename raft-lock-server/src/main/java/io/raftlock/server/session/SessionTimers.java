@@ -12,7 +12,7 @@ import java.util.TreeSet;
 /** A timer for each open session, in {@link LeaderTime}. Owned by the tick thread. */
 final class SessionTimers {
     /**
-     * When to check a session for silence or expiry, and what its deadline depends on.
+     * The schedule for checking whether a session needs a {@linkplain TtlCheckpoints TTL checkpoint} or has expired.
      *
      * @param sinceNanos when this leader started tracking the session
      * @param minDeadlineNanos the earliest expiry, even if the session sends nothing
@@ -56,7 +56,7 @@ final class SessionTimers {
     }
 
     /** Returns the timer that is due first, or null if none is due yet. */
-    @Nullable Timer due(long nowNanos) {
+    @Nullable Timer firstDue(long nowNanos) {
         Timer first = byDueTime.isEmpty() ? null : byDueTime.first();
         return first != null && first.dueNanos() - nowNanos <= 0 ? first : null;
     }

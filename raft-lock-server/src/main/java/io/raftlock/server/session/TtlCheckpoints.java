@@ -14,11 +14,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Tracks the sessions that have, or may have, a TTL checkpoint in the log. A checkpoint records how
- * long a session has been silent, and a TTL reset clears it. The next leader gives a checkpointed
+ * Tracks the sessions that have, or may have, a TTL checkpoint in the log. A checkpoint records how long the leader has not heard from a session, and a TTL reset clears the checkpoint. The next leader gives a checkpointed
  * session only its remaining TTL. The session's keep-alives are therefore acknowledged only after a
- * TTL reset has committed; otherwise a crash in between could expire a session that its client
- * relies on.
+ * TTL reset has committed; otherwise, if this leader crashed before the commit, the next could expire a session that its client still relies on.
  *
  * <p>Owned by the tick thread.
  */
@@ -27,7 +25,7 @@ final class TtlCheckpoints {
     static final int MAX_IN_FLIGHT = 512;
 
     private final Proposals proposals;
-    private final BiConsumer<SessionId, KeepAliveReply> answer;
+    private final BiConsumer<SessionId, KeepAliveReply> responder;
     private final Set<SessionId> checkpointedSessions = new HashSet<>();
 
     /** Sessions for which a checkpoint or an expiry may still be in flight. */
@@ -43,11 +41,11 @@ final class TtlCheckpoints {
     /**
      * Creates an empty tracker.
      *
-     * @param answer responds to a keep-alive after the reset
+     * @param responder responds to a keep-alive after the reset
      */
-    TtlCheckpoints(Proposals proposals, BiConsumer<SessionId, KeepAliveReply> answer) {
+    TtlCheckpoints(Proposals proposals, BiConsumer<SessionId, KeepAliveReply> responder) {
         this.proposals = proposals;
-        this.answer = answer;
+        this.responder = responder;
     }
 
     /** Records that the log already has a checkpoint for the session. */
@@ -79,10 +77,10 @@ final class TtlCheckpoints {
     void propose(Command.CheckpointTtl checkpoint) {
         checkpointedSessions.add(checkpoint.session());
         checkpointsInFlight++;
-        proposals.propose(checkpoint, verdict -> checkpointEnded(checkpoint.session(), verdict));
+        proposals.propose(checkpoint, verdict -> onCheckpointVerdict(checkpoint.session(), verdict));
     }
 
-    private void checkpointEnded(SessionId session, Verdict verdict) {
+    private void onCheckpointVerdict(SessionId session, Verdict verdict) {
         checkpointsInFlight--;
         if (verdict.isWithoutEffect() && !awaitingReset.containsKey(session)) {
             checkpointedSessions.remove(session);
@@ -106,17 +104,17 @@ final class TtlCheckpoints {
             SessionId next = resetsToPropose.iterator().next();
             resetsToPropose.remove(next);
             resetsInFlight++;
-            proposals.propose(new Command.ResetTtl(next), verdict -> resetEnded(next, verdict));
+            proposals.propose(new Command.ResetTtl(next), verdict -> onResetVerdict(next, verdict));
         }
     }
 
-    private void resetEnded(SessionId session, Verdict verdict) {
+    private void onResetVerdict(SessionId session, Verdict verdict) {
         resetsInFlight--;
         List<KeepAliveReply> replies = takeReplies(session);
         if (verdict.kind() == Verdict.Kind.DONE) {
             checkpointedSessions.remove(session);
             uncertainSessions.remove(session);
-            replies.forEach(reply -> answer.accept(session, reply));
+            replies.forEach(reply -> responder.accept(session, reply));
         } else {
             replies.forEach(KeepAliveReply::unconfirmed);
         }
