@@ -16,11 +16,11 @@ import java.util.function.Supplier;
  * Decides how a node without a cluster becomes a member of one. A pure function of the node's
  * {@link Enrollment} and of its peers' answers.
  *
- * <p>The member whose id sorts first invites all others, and each saves the invitation before it
+ * <p>The configured node whose id sorts first invites all others, and each saves the invitation before it
  * answers. When all have answered, the inviter becomes a member. Each of the others becomes a
- * member as soon as it reaches one. So a cluster is bootstrapped once, by all its members together;
- * a node that is not a member has never voted; and any member of an existing cluster recognises a
- * node that returns with an empty disk.
+ * member as soon as it hears from a node that is already a member. This ensures that:
+ * 
+ * <ul><li>a cluster is bootstrapped once, by all its members together;<li>a node that is not a member has never voted;<li>any member recognises a node that returns with an empty disk.</ul>
  *
  * @param nodeId this node's id
  * @param newClusterId generates the id of a new cluster
@@ -64,6 +64,7 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
         }
     }
 
+/** What the node must do next. */
     sealed interface Step {
         /** Ask the peers again a little later. */
         record Wait(String forWhat) implements Step {}
@@ -120,30 +121,28 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
                                         member.raftAddress(),
                                         answer == null ? "not asked yet" : answer.failure()));
             } else {
-                Step mismatchStep = mismatch(ownEnrollment, member, answer.introduction());
+                Step mismatchStep = waitIfMismatched(ownEnrollment, member, answer.introduction());
                 if (mismatchStep != null) {
                     return mismatchStep;
                 }
                 invitees.add(member.withDisk(answer.introduction().enrollment().disk()));
             }
         }
-        return isFirst(nodeId, ownEnrollment)
+        return isInviter(nodeId, ownEnrollment)
                 ? inviteOrJoin(ownEnrollment, invitees, answers)
                 : waitForInvitation(ownEnrollment);
     }
 
     /** Whether {@code id} sorts first among the members, which makes that node the inviter. */
-    static boolean isFirst(String id, Enrollment ownEnrollment) {
+    static boolean isInviter(String id, Enrollment ownEnrollment) {
         return ownEnrollment.members().stream().noneMatch(member -> member.id().compareTo(id) < 0);
     }
 
     /**
-     * Returns the next step if a member has answered, or else null. One member is enough, as it
-     * knows whether this disk was invited. Among several, the highest {@link Origin#epoch} wins,
-     * then the newest membership.
+     * Returns the next step if a member has answered, or else null. One answer is enough, since any member knows whether this node was invited with its current disk. If several members answer, uses the answer with the highest {@link Origin#epoch}, and breaks ties by membership version.
      */
     private @Nullable Step joinOrRefuse(Enrollment ownEnrollment, Map<String, Answer> answers) {
-        String witness = "";
+        String reporterId = "";
         Enrollment cluster = null;
         for (Map.Entry<String, Answer> each : answers.entrySet()) {
             Introduction introduction = each.getValue().introduction();
@@ -151,20 +150,20 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
                 Enrollment peerEnrollment = introduction.enrollment();
                 if (cluster == null || BY_EPOCH_AND_VERSION.compare(peerEnrollment, cluster) > 0) {
                     cluster = peerEnrollment;
-                    witness = each.getKey();
+                    reporterId = each.getKey();
                 }
             }
         }
-        return cluster == null ? null : joinOrRefuse(ownEnrollment, cluster, witness);
+        return cluster == null ? null : joinOrRefuse(ownEnrollment, cluster, reporterId);
     }
 
-    private Step joinOrRefuse(Enrollment ownEnrollment, Enrollment cluster, String witness) {
-        if (!ownEnrollment.disk().isEmpty() && cluster.has(nodeId, ownEnrollment.disk())) {
+    private Step joinOrRefuse(Enrollment ownEnrollment, Enrollment cluster, String reporterId) {
+        if (!ownEnrollment.disk().isEmpty() && cluster.hasMember(nodeId, ownEnrollment.disk())) {
             return new Step.Join(
                     ownEnrollment
-                            .as(State.MEMBER, cluster.cluster(), cluster.members())
-                            .with(cluster.version(), cluster.members())
-                            .with(cluster.origin()));
+                            .withState(State.MEMBER, cluster.cluster(), cluster.members())
+                            .withMembers(cluster.version(), cluster.members())
+                            .withOrigin(cluster.origin()));
         }
         MemberRecord ownRecord = cluster.member(nodeId).orElse(null);
         boolean isExpected =
@@ -174,10 +173,10 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
         if (ownRecord != null && isExpected) {
             return new Step.AwaitAddition(ownRecord.raftAddress());
         }
-        return isNew ? new Step.AwaitAddition("") : new Step.Refuse(witness);
+        return isNew ? new Step.AwaitAddition("") : new Step.Refuse(reporterId);
     }
 
-    private static @Nullable Step mismatch(
+    private static @Nullable Step waitIfMismatched(
             Enrollment ownEnrollment, MemberRecord member, Introduction introduction) {
         if (!introduction.nodeId().equals(member.id())) {
             return new Step.Wait(
@@ -200,15 +199,15 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
         boolean isInviting =
                 ownEnrollment.state() == State.INVITED && ownEnrollment.members().equals(invitees);
         if (!isInviting) {
-            return new Step.Invite(ownEnrollment.as(State.INVITED, newClusterId.get(), invitees));
+            return new Step.Invite(ownEnrollment.withState(State.INVITED, newClusterId.get(), invitees));
         }
-        boolean isComplete =
+        boolean haveAllAccepted =
                 answers.values().stream()
                         .allMatch(
                                 answer ->
                                         isInvited(answer.introduction(), ownEnrollment.cluster()));
-        return isComplete
-                ? new Step.Join(ownEnrollment.as(State.MEMBER, ownEnrollment.cluster(), invitees))
+        return haveAllAccepted
+                ? new Step.Join(ownEnrollment.withState(State.MEMBER, ownEnrollment.cluster(), invitees))
                 : new Step.Invite(ownEnrollment);
     }
 
@@ -219,12 +218,12 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
     }
 
     private static Step waitForInvitation(Enrollment ownEnrollment) {
-        String first =
+        String inviterId =
                 ownEnrollment.members().stream()
                         .map(MemberRecord::id)
                         .sorted()
                         .findFirst()
                         .orElseThrow();
-        return new Step.Wait(first + " to bootstrap the cluster");
+        return new Step.Wait(inviterId + " to bootstrap the cluster");
     }
 }

@@ -18,10 +18,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The nodes of a cluster that are still running, as seen from the machine of a stopped node.
+ * A survey of which nodes of a cluster are still running, taken from a machine whose own node is supposed to be stopped.
  *
- * @param isSelfRunning whether this machine's node responds after all; a node that is waiting for a
- *     cluster has not locked its data directory
+ * @param isSelfRunning whether this machine's node is in fact running. The lock on the data directory cannot show this, because a node that is waiting for a cluster has not taken that lock
  * @param running the nodes that respond as cluster members, each as "id at address"
  * @param unresponsive the nodes that accept a connection but do not identify themselves; they may
  *     be paused or use different certificates
@@ -33,8 +32,8 @@ public record Census(
         List<String> running,
         List<String> unresponsive,
         List<String> silent) {
-    /** A busy or starting node can miss a round. */
-    private static final int ROUNDS = 4;
+    /** The maximum number of times to query the nodes, as a busy or starting node can miss a query. */
+    private static final int MAX_ROUNDS = 4;
 
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
@@ -66,7 +65,7 @@ public record Census(
                 new Introduction(settings.cluster(), "", false, emptyEnrollment()).text();
         try (Inquiry inquiry = new Inquiry(settings, settings.self().peer().getEndpoint())) {
             Census census = of(inquiry.ask(nodes, anonymousIntroduction), nodes, settings.nodeId());
-            for (int round = 1; round < ROUNDS && census.isInconclusive(); round++) {
+            for (int round = 1; round < MAX_ROUNDS && census.isInconclusive(); round++) {
                 census = of(inquiry.ask(nodes, anonymousIntroduction), nodes, settings.nodeId());
             }
             return census;

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * are alive.
  */
 sealed interface ChangePlan {
-    /** The change is already complete or in progress. */
+    /** Nothing to do: the change is already complete or in progress. */
     record Nothing() implements ChangePlan {}
 
     /** The change is refused, with a reason for the operator. */
@@ -52,7 +52,7 @@ sealed interface ChangePlan {
                 .anyMatch(add -> add.member().addresses().equals(newMember(change)))) {
             return new Nothing();
         }
-        if (isBusy(current)) {
+        if (isChangeInProgress(current)) {
             return new Refusal(
                     "another change is under way (%s): wait until it is done, or cancel it with \"members remove\""
                             .formatted(describe(current.steps())));
@@ -70,7 +70,7 @@ sealed interface ChangePlan {
      * Whether a change is in progress. New members that have not made contact yet do not count, as
      * they may never start.
      */
-    private static boolean isBusy(Membership current) {
+    private static boolean isChangeInProgress(Membership current) {
         return additions(current).filter(MembershipStep.Add::isAwaited).count()
                 < current.steps().size();
     }
@@ -81,16 +81,16 @@ sealed interface ChangePlan {
                 .map(MembershipStep.Add.class::cast);
     }
 
-    private static Optional<MembershipStep.Add> addition(Membership current, String id) {
+    private static Optional<MembershipStep.Add> findAddition(Membership current, String id) {
         return additions(current).filter(add -> add.member().id().equals(id)).findFirst();
     }
 
     /** Returns the membership with {@code steps} prepended to its pending steps. */
-    private static Membership startingWith(Membership current, List<MembershipStep> steps) {
+    private static Membership withStepsPrepended(Membership current, List<MembershipStep> steps) {
         return current.withSteps(Stream.concat(steps.stream(), current.steps().stream()).toList());
     }
 
-    private static Membership without(Membership current, MembershipStep step) {
+    private static Membership withoutStep(Membership current, MembershipStep step) {
         return current.withSteps(
                 current.steps().stream().filter(other -> !other.equals(step)).toList());
     }
@@ -136,37 +136,36 @@ sealed interface ChangePlan {
         List<MembershipStep> steps = new ArrayList<>();
         steps.add(new MembershipStep.Add(newIncarnation(current, member, "")));
         steps.addAll(laterSteps);
-        return new Next(startingWith(current, steps), member);
+        return new Next(withStepsPrepended(current, steps), member);
     }
 
     private static ChangePlan remove(Membership current, String id, Set<String> aliveIds) {
-        Optional<MembershipStep.Add> addition = addition(current, id);
+        Optional<MembershipStep.Add> addition = findAddition(current, id);
         if (addition.isPresent()) {
             return cancel(current, addition.get());
         }
         if (current.steps().contains(new MembershipStep.Remove(id))) {
             return new Nothing();
         }
-        if (isBusy(current)) {
+        if (isChangeInProgress(current)) {
             return new Refusal(
                     "another change is under way (%s): wait until it is done"
                             .formatted(describe(current.steps())));
         }
         String objection = objectionToRemoval(current, id, aliveIds);
         return objection == null
-                ? new Next(startingWith(current, List.of(new MembershipStep.Remove(id))))
+                ? new Next(withStepsPrepended(current, List.of(new MembershipStep.Remove(id))))
                 : new Refusal(objection);
     }
 
     /**
-     * Cancels one addition, and the removal of the member that it was to replace. Other additions
-     * stay. A node that has made contact may have just become a voter, so it is removed like a
+     * Cancels one addition, along with the removal of any member that the new node was to replace. Other additions are unaffected. If the new node has already contacted the cluster, it may have just become a voter, so it is removed like a
      * voter.
      */
     private static ChangePlan cancel(Membership current, MembershipStep.Add add) {
         MembershipStep removal = new MembershipStep.Remove(add.member().id());
         if (add.isAwaited() || current.steps().contains(removal)) {
-            return new Next(without(current, add));
+            return new Next(withoutStep(current, add));
         }
         List<MembershipStep> steps = new ArrayList<>(current.steps());
         int index = steps.indexOf(add);
@@ -185,18 +184,18 @@ sealed interface ChangePlan {
             Membership current, MembershipChange.Replace replace, Set<String> aliveIds) {
         String id = replace.id();
         MemberAddresses replacement = replace.by();
-        Optional<MembershipStep.Add> pendingAddition = addition(current, id);
+        Optional<MembershipStep.Add> pendingAddition = findAddition(current, id);
         if (pendingAddition.isPresent()) {
             return replacement.id().equals(id)
                     ? update(current, replacement, aliveIds)
-                    : replaceAwaited(without(current, pendingAddition.get()), replacement);
+                    : replacePendingAddition(withoutStep(current, pendingAddition.get()), replacement);
         }
         MemberRecord oldMember = current.voter(id).orElse(null);
         if (oldMember == null) {
             MemberRecord successor = current.voter(replacement.id()).orElse(null);
             return successor != null && successor.addresses().equals(replacement)
                     ? new Nothing()
-                    : new Refusal(noMember(current, id));
+                    : new Refusal(unknownMemberMessage(current, id));
         }
         if (!replacement.id().equals(id)) {
             ChangePlan plan = add(current, replacement, List.of(new MembershipStep.Remove(id)));
@@ -210,9 +209,9 @@ sealed interface ChangePlan {
         return removeAndAdd(current, oldMember, newIncarnation(current, replacement, ""), aliveIds);
     }
 
-    private static ChangePlan replaceAwaited(Membership rest, MemberAddresses replacement) {
-        ChangePlan plan = add(rest, replacement, List.of());
-        return plan instanceof Nothing ? new Next(rest) : plan;
+    private static ChangePlan replacePendingAddition(Membership afterCancellation, MemberAddresses replacement) {
+        ChangePlan plan = add(afterCancellation, replacement, List.of());
+        return plan instanceof Nothing ? new Next(afterCancellation) : plan;
     }
 
     private static ChangePlan update(
@@ -221,16 +220,16 @@ sealed interface ChangePlan {
         if (conflict != null) {
             return new Refusal(conflict);
         }
-        Optional<MembershipStep.Add> pendingAddition = addition(current, member.id());
+        Optional<MembershipStep.Add> pendingAddition = findAddition(current, member.id());
         if (pendingAddition.isPresent()) {
             return new Next(
-                    startingWith(
-                            without(current, pendingAddition.get()),
+                    withStepsPrepended(
+                            withoutStep(current, pendingAddition.get()),
                             List.of(new MembershipStep.Add(newIncarnation(current, member, "")))));
         }
         MemberRecord oldMember = current.voter(member.id()).orElse(null);
         if (oldMember == null) {
-            return new Refusal(noMember(current, member.id()));
+            return new Refusal(unknownMemberMessage(current, member.id()));
         }
         if (oldMember.addresses().equals(member)) {
             return new Nothing();
@@ -269,7 +268,7 @@ sealed interface ChangePlan {
         }
         return objection == null
                 ? new Next(
-                        startingWith(
+                        withStepsPrepended(
                                 current,
                                 List.of(
                                         new MembershipStep.Remove(oldMember.id()),
@@ -280,7 +279,7 @@ sealed interface ChangePlan {
     private static @Nullable String objectionToRemoval(
             Membership current, String id, Set<String> aliveIds) {
         if (current.voter(id).isEmpty()) {
-            return noMember(current, id);
+            return unknownMemberMessage(current, id);
         }
         int remaining = current.voters().size() - 1;
         if (remaining == 0) {
@@ -302,7 +301,7 @@ sealed interface ChangePlan {
                                         : "do not answer: start them");
     }
 
-    private static String noMember(Membership current, String id) {
+    private static String unknownMemberMessage(Membership current, String id) {
         return "there is no member %s: the members are %s"
                 .formatted(
                         id,
@@ -329,6 +328,7 @@ sealed interface ChangePlan {
         return null;
     }
 
+/** Creates a member record with the next incarnation number, which distinguishes it from earlier members at the same address. The disk id is empty if it is not known yet. */
     private static MemberRecord newIncarnation(
             Membership current, MemberAddresses member, String disk) {
         return new MemberRecord(

@@ -15,8 +15,7 @@ import java.util.function.Consumer;
 
 /**
  * Keeps a node from leading while its replicated client address differs from its configured one.
- * Either could be right, and nodes may be unable to reach client addresses to find out, so the node
- * transfers leadership to a voter whose addresses agree. Owned by the {@link MembershipChanger}
+ * Either address could be the right one, and nodes cannot always reach client addresses to test them. The node therefore transfers leadership to a voter without such a mismatch. Owned by the {@link MembershipChanger}
  * thread.
  */
 final class ClientAddressGuard {
@@ -76,8 +75,7 @@ final class ClientAddressGuard {
     }
 
     /**
-     * Returns a reason to refuse the update if it would leave no voter that clients are sure to
-     * reach as leader.
+     * Returns a reason to refuse the update if no voter would be fit to lead afterwards. A voter is fit to lead if it is reachable and has no address mismatch.
      */
     static Optional<String> objectionToUpdate(
             List<MemberView> members, MemberAddresses newAddresses) {

@@ -79,9 +79,7 @@ record Enrollment(
         return state == State.MEMBER;
     }
 
-    /**
-     * Whether a bootstrap is still possible: a node that has seen a cluster must not replace it.
-     */
+    /** Whether this node has never found an existing cluster. Only such a node may help to bootstrap a new cluster. */
     boolean hasSeenNoCluster() {
         return state == State.EMPTY || state == State.INVITED;
     }
@@ -93,8 +91,8 @@ record Enrollment(
                 .reduce((older, newer) -> newer);
     }
 
-    /** Whether the node is a member with that disk. */
-    boolean has(String id, String disk) {
+    /** Whether some member has the given node id and disk id. */
+    boolean hasMember(String id, String disk) {
         return members.stream()
                 .anyMatch(member -> member.id().equals(id) && member.disk().equals(disk));
     }
@@ -114,16 +112,16 @@ record Enrollment(
     }
 
     /** Returns a copy with the given state, cluster id and members. */
-    Enrollment as(State next, String nextCluster, List<MemberRecord> nextMembers) {
-        return new Enrollment(next, disk, nextCluster, version, nextMembers, origin);
+    Enrollment withState(State nextState, String nextCluster, List<MemberRecord> nextMembers) {
+        return new Enrollment(nextState, disk, nextCluster, version, nextMembers, origin);
     }
 
     /** Returns a copy with the given membership version and members. */
-    Enrollment with(long newVersion, List<MemberRecord> newMembers) {
+    Enrollment withMembers(long newVersion, List<MemberRecord> newMembers) {
         return new Enrollment(state, disk, cluster, newVersion, newMembers, origin);
     }
 
-    Enrollment with(Origin newOrigin) {
+    Enrollment withOrigin(Origin newOrigin) {
         return new Enrollment(state, disk, cluster, version, members, newOrigin);
     }
 
@@ -156,7 +154,7 @@ record Enrollment(
     /**
      * Parses what {@link #text} returns; ignores lines that a newer version has added.
      *
-     * @throws IllegalArgumentException if it is damaged; the message says how
+     * @throws IllegalArgumentException if the text is damaged; the message says how
      */
     static Enrollment parse(String text) {
         int end = text.lastIndexOf(CHECKSUM);

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The identity of the founding member of a cluster that starts from an existing state.
+ * The identity of the founding (first) member of a cluster that starts from an existing state, such as a backup.
  *
  * @param disk the random id of its data directory
  * @param membershipText the content of its membership file
@@ -39,7 +39,7 @@ public record Founding(String disk, String membershipText) {
                         member.id(), disk, 0, member.raftAddress(), member.clientAddress());
         Enrollment enrollment =
                 new Enrollment(State.MEMBER, disk, Enrollment.randomId(), List.of(self))
-                        .with(new Origin(epochBase, graceMillis, tokenLead));
+                        .withOrigin(new Origin(epochBase, graceMillis, tokenLead));
         return new Founding(disk, enrollment.text());
     }
 }

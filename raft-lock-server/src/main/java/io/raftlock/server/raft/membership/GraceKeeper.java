@@ -13,10 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Restarts the restore grace period, during which a restored cluster grants no locks. This is
- * needed whenever the old cluster (its <i>predecessor</i>) may have served clients: when a leader
- * takes over, since no leader was watching until then, and when a node of the old cluster responds.
- * Each restart also raises future fencing tokens above any token issued so far by any cluster.
+ * Restarts the restore grace period, during which a restored cluster grants no locks. The period must restart whenever the replaced cluster (the <i>predecessor</i>) may have served clients:
+ * 
+ * <ul><li>when a node of the predecessor responds;<li>when a new leader takes over, since no leader was watching for the predecessor until then.</ul>
+ * 
+ * <p>Each restart also raises future fencing tokens above any token issued so far by any cluster.
  * Thread-safe; the work runs on the executor.
  */
 public final class GraceKeeper {
@@ -29,7 +30,7 @@ public final class GraceKeeper {
     private final Executor executor;
 
     // Guarded by this.
-    private boolean hasMetPredecessor;
+    private boolean hasSeenPredecessor;
     private long lastContactNanos;
     private long lastLogNanos = System.nanoTime() - LOG_INTERVAL_NANOS;
 
@@ -47,7 +48,7 @@ public final class GraceKeeper {
         this.log = log;
         this.tokenFloor = tokenFloor;
         this.executor = executor;
-        registry.onPredecessor(this::onPredecessorContact);
+        registry.setPredecessorListener(this::onPredecessorContact);
     }
 
     /** Called when this node has become the leader and accepts proposals. */
@@ -55,7 +56,7 @@ public final class GraceKeeper {
         execute(
                 () -> {
                     if (isInGracePeriod()
-                            || (registry.awaitsMembers() && hasJustMetPredecessor())) {
+                            || (registry.awaitsMembers() && hasRecentlySeenPredecessor())) {
                         restartGracePeriod();
                     }
                     saveEpoch();
@@ -69,7 +70,7 @@ public final class GraceKeeper {
 
     private void onPredecessorContact(String nodeId) {
         synchronized (this) {
-            hasMetPredecessor = true;
+            hasSeenPredecessor = true;
             lastContactNanos = System.nanoTime();
         }
         execute(
@@ -81,8 +82,8 @@ public final class GraceKeeper {
                 });
     }
 
-    private synchronized boolean hasJustMetPredecessor() {
-        return hasMetPredecessor
+    private synchronized boolean hasRecentlySeenPredecessor() {
+        return hasSeenPredecessor
                 && System.nanoTime() - lastContactNanos
                         < TimeUnit.MILLISECONDS.toNanos(graceMillis());
     }
@@ -106,6 +107,7 @@ public final class GraceKeeper {
         }
     }
 
+/** Saves the current base of the fencing tokens as this cluster's {@link Origin#epoch}. */
     private void saveEpoch() {
         registry.raiseEpoch(log.read(LockStateMachine::epochBase));
     }

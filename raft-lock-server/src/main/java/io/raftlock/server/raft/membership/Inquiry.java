@@ -52,7 +52,7 @@ final class Inquiry implements AutoCloseable {
                 (id, address) ->
                         introducer
                                 .introduce(address, introduction)
-                                .thenApply(answer -> read(id, answer))
+                                .thenApply(answer -> parseAnswer(id, answer))
                                 .exceptionally(Inquiry::noAnswer)
                                 .thenAccept(
                                         answer -> {
@@ -68,7 +68,7 @@ final class Inquiry implements AutoCloseable {
         return new HashMap<>(answers);
     }
 
-    private Answer read(String id, String introduction) {
+    private Answer parseAnswer(String id, String introduction) {
         return Answer.of(
                 introduction.isEmpty()
                         ? Introduction.ofOldVersion(id)

@@ -6,8 +6,7 @@ import java.util.List;
  * Identifies a node in the first request and response on each peer connection.
  *
  * @param group name of the cluster, as configured
- * @param isInvitation whether the receiver should save {@code enrollment} as its own, except for
- *     the disk
+ * @param isInvitation whether the receiver should save {@code enrollment} as its own, while keeping its own disk id
  */
 record Introduction(String group, String nodeId, boolean isInvitation, Enrollment enrollment) {
     private static final String GROUP = "group=";
@@ -38,7 +37,7 @@ record Introduction(String group, String nodeId, boolean isInvitation, Enrollmen
     /**
      * Parses the output of {@link #text}.
      *
-     * @throws IllegalArgumentException if it is damaged; the message says how
+     * @throws IllegalArgumentException if the text is damaged; the message says how
      */
     static Introduction parse(String text) {
         String[] parts = text.split("\n", 4);

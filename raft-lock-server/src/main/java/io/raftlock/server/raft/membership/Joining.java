@@ -31,8 +31,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Makes a node a member before its engine starts: it asks the peers repeatedly, and follows {@link
- * Bootstrap}. Before it is invited, a new node saves nothing but its disk id. Used by the thread
+ * Joins a node to its cluster before the Raft engine starts, by polling the peers and taking the steps that {@link Bootstrap} chooses. Until a new node is invited to a cluster, it saves nothing but its disk id. Used by the thread
  * that starts the node; only the {@link #registry()} is shared with other threads.
  */
 public final class Joining {
@@ -49,8 +48,8 @@ public final class Joining {
     private final MemberRegistry registry;
     private final Runnable onWaiting;
     private @Nullable DataDirectory openDirectory;
-    private List<Answer> firstAnswers = List.of();
-    private String loggedWait = "";
+    private List<Answer> successorCheckAnswers = List.of();
+    private String lastWaitMessage = "";
     private long lastLogNanos;
 
     /**
@@ -110,7 +109,7 @@ public final class Joining {
                     ? storedEnrollment
                     : newEnrollment;
         }
-        return DataDirectory.hasVoted(root) ? ofOldVersion(newEnrollment) : newEnrollment;
+        return DataDirectory.hasVoted(root) ? legacyEnrollment(newEnrollment) : newEnrollment;
     }
 
     private Optional<Enrollment> savedEnrollment() throws NodeStartException {
@@ -122,7 +121,7 @@ public final class Joining {
      * Returns the enrollment of a node whose cluster predates disk and cluster ids. Each member
      * generates its own disk id, and the members then exchange them.
      */
-    private Enrollment ofOldVersion(Enrollment newEnrollment) {
+    private Enrollment legacyEnrollment(Enrollment newEnrollment) {
         String self = settings.nodeId();
         List<MemberRecord> members =
                 newEnrollment.members().stream()
@@ -133,13 +132,14 @@ public final class Joining {
                                                 : member)
                         .toList();
         // Only one member generates the cluster id, so that all agree on it.
-        String cluster = Bootstrap.isFirst(self, newEnrollment) ? Enrollment.randomId() : "";
-        return newEnrollment.as(State.MEMBER, cluster, members);
+        String cluster = Bootstrap.isInviter(self, newEnrollment) ? Enrollment.randomId() : "";
+        return newEnrollment.withState(State.MEMBER, cluster, members);
     }
 
     private void save(Enrollment enrollment) throws IOException, NodeStartException {
         DataDirectory dataDirectory = directory();
-        // The directory was not locked while the node waited.
+        // The directory was not locked while the node waited, so another process may have filled
+        // it.
         if (!registry.enrollment().isMember() && DataDirectory.hasVoted(root)) {
             throw StartErrors.noLongerEmpty(settings);
         }
@@ -172,44 +172,43 @@ public final class Joining {
             throws NodeStartException {
         if (!registry.enrollment().isMember()) {
             server.init(null);
-            try (Inquiry inquiry = inquiry()) {
+            try (Inquiry inquiry = newInquiry()) {
                 bootstrap(inquiry, isStopped);
             } catch (IOException failure) {
                 throw DataDirectory.unusable(root, failure);
             }
         }
-        // Lock the directory first, so that a second process using it is refused for that reason,
-        // whatever its address.
+        // Lock the directory before checking the address, so that a second process is told that the
+        // directory is in use, even if its address is wrong too.
         DataDirectory dataDirectory = directory();
-        firstAnswers.forEach(answer -> answer.ifIntroduced(registry::meet));
+        successorCheckAnswers.forEach(answer -> answer.ifIntroduced(registry::checkClusterRelation));
         if (registry.enrollment().isMember()
                 && registry.enrollment().version() > 0
                 && !isAtKnownAddress()) {
-            findNewAddress(isStopped);
+            confirmNewAddress(isStopped);
         }
         return dataDirectory;
     }
 
     /**
-     * Asks the other nodes whether a restored cluster has replaced this one. This happens before
+     * Asks the other nodes whether this cluster has a successor: a restored cluster that replaces it. This happens before
      * the engine starts, so that members of a replaced cluster cannot elect a leader first. A
-     * running member of the same cluster has already made this check, so its answer ends the wait
-     * for silent nodes. Writes nothing: {@link #join} acts on the answers.
+     * running member of the same cluster has already made this check, so once such a member answers, the remaining answers are not awaited. Writes nothing: {@link #join} acts on the answers.
      *
      * <p>Must be called before the node binds its port. A bound port does not respond until the
      * engine runs, so nodes that start together would wait for each other.
      */
     public void lookForSuccessor() throws NodeStartException {
         Enrollment ownEnrollment = registry.enrollment();
-        Map<String, Endpoint> nodes = new HashMap<>(others());
+        Map<String, Endpoint> nodes = new HashMap<>(configuredPeers());
         ownEnrollment.members().stream()
                 .filter(member -> !member.id().equals(settings.nodeId()))
                 .forEach(member -> nodes.put(member.id(), Peers.endpoint(member.raftAddress())));
         if (!ownEnrollment.isMember() || nodes.isEmpty()) {
             return;
         }
-        try (Inquiry inquiry = inquiry()) {
-            firstAnswers =
+        try (Inquiry inquiry = newInquiry()) {
+            successorCheckAnswers =
                     List.copyOf(
                             inquiry.askUntil(
                                             nodes,
@@ -220,7 +219,7 @@ public final class Joining {
         }
     }
 
-    private Inquiry inquiry() throws NodeStartException {
+    private Inquiry newInquiry() throws NodeStartException {
         return new Inquiry(settings, settings.self().peer().getEndpoint());
     }
 
@@ -244,11 +243,11 @@ public final class Joining {
      *
      * @throws NodeStartException if the cluster still has a different address for this node
      */
-    private void findNewAddress(BooleanSupplier isStopped) throws NodeStartException {
+    private void confirmNewAddress(BooleanSupplier isStopped) throws NodeStartException {
         BooleanSupplier deadlinePassed = Polling.deadlineIn(ADDRESS_TIMEOUT);
-        try (Inquiry inquiry = inquiry()) {
+        try (Inquiry inquiry = newInquiry()) {
             while (!isAtKnownAddress()) {
-                for (Answer answer : inquiry.ask(others(), registry.own()).values()) {
+                for (Answer answer : inquiry.ask(configuredPeers(), registry.own()).values()) {
                     if (answer.introduction() != null) {
                         registry.learnMembersOf(answer.introduction());
                     }
@@ -279,7 +278,7 @@ public final class Joining {
 
     /**
      * Returns the initial voters of a new cluster; the configuration in an existing log takes
-     * precedence. A node that was added later gets none, so it does not vote until it hears from
+     * precedence. A node that was added later gets an empty configuration, so it does not vote until it hears from
      * the leader.
      */
     public Configuration firstMembers() {
@@ -307,7 +306,7 @@ public final class Joining {
         }
         if (savedEnrollment().isEmpty()) {
             try {
-                registry.become(registry.enrollment());
+                registry.saveAndAdopt(registry.enrollment());
             } catch (IOException failure) {
                 throw DataDirectory.unusable(root, failure);
             }
@@ -321,12 +320,12 @@ public final class Joining {
         while (!registry.enrollment().isMember() && !registry.isSuperseded()) {
             Enrollment ownEnrollment = registry.enrollment();
             Step step =
-                    bootstrap.next(ownEnrollment, inquiry.ask(othersAndClaimant(), registry.own()));
+                    bootstrap.next(ownEnrollment, inquiry.ask(configuredAndDiscoveredPeers(), registry.own()));
             if (step instanceof Step.Join join) {
-                registry.become(ownEnrollment, join.member());
+                registry.saveAndAdopt(ownEnrollment, join.member());
             } else if (step instanceof Step.Invite invite) {
-                registry.become(ownEnrollment, invite.draft());
-                Map<String, Answer> unused = inquiry.ask(others(), registry.invitation());
+                registry.saveAndAdopt(ownEnrollment, invite.draft());
+                Map<String, Answer> unused = inquiry.ask(configuredPeers(), registry.invitation());
             } else if (step instanceof Step.Refuse refusal) {
                 throw StartErrors.lostDisk(settings, refusal.member());
             } else if (step instanceof Step.Wait wait) {
@@ -338,9 +337,9 @@ public final class Joining {
                 logWait(noClusterMessage());
                 pause(isStopped);
             } else if (step instanceof Step.AwaitAddition addition) {
-                registry.become(
+                registry.saveAndAdopt(
                         ownEnrollment,
-                        ownEnrollment.as(State.WAITING, "", ownEnrollment.members()));
+                        ownEnrollment.withState(State.WAITING, "", ownEnrollment.members()));
                 logWait(
                         addition.expectedAt().isEmpty()
                                 ? notAddedMessage()
@@ -379,19 +378,18 @@ public final class Joining {
                 .formatted(self.id(), self.id(), self.raftAddress(), self.clientAddress());
     }
 
-    private Map<String, Endpoint> others() {
+    private Map<String, Endpoint> configuredPeers() {
         return settings.members().stream()
                 .filter(member -> !member.id().equals(settings.nodeId()))
                 .collect(Collectors.toMap(Member::id, member -> member.peer().getEndpoint()));
     }
 
     /**
-     * Returns the configured peers and any member that has called and listed this node in its
-     * cluster. A cluster that has grown or moved may run on nodes missing from the configuration.
+     * Returns the configured peers and any member that has connected to this node and lists it as a member. A cluster that has grown or moved may run on nodes missing from the configuration.
      */
-    private Map<String, Endpoint> othersAndClaimant() {
-        Map<String, Endpoint> nodes = new HashMap<>(others());
-        registry.claimant()
+    private Map<String, Endpoint> configuredAndDiscoveredPeers() {
+        Map<String, Endpoint> nodes = new HashMap<>(configuredPeers());
+        registry.discoveredPeer()
                 .flatMap(peer -> peer.enrollment().member(peer.nodeId()))
                 .ifPresent(
                         member ->
@@ -402,10 +400,10 @@ public final class Joining {
 
     private void logWait(String message) {
         onWaiting.run();
-        boolean isNew = !message.equals(loggedWait);
+        boolean isNew = !message.equals(lastWaitMessage);
         if (isNew || System.nanoTime() - lastLogNanos >= LOG_INTERVAL.toNanos()) {
             LOG.info(message);
-            loggedWait = message;
+            lastWaitMessage = message;
             lastLogNanos = System.nanoTime();
         }
     }

@@ -28,7 +28,7 @@ final class MemberCheck {
                 settings.members().stream().map(member -> member.peer().toString()).toList();
         List<String> unlistedAddresses =
                 addressesInLog.stream()
-                        .filter(at -> !configuredAddresses.contains(at))
+                        .filter(address -> !configuredAddresses.contains(address))
                         .sorted()
                         .toList();
         String ownAddress = settings.self().peer().toString();

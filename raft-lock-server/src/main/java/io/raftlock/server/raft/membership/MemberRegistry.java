@@ -21,12 +21,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Tracks which disks belong to the cluster, and refuses messages from all others. A member that
+ * Tracks the cluster's members and their disk ids (the random ids of their data directories), and refuses messages from all other nodes. A member that
  * comes back with a different disk has forgotten its acknowledged entries and its vote, so its
  * requests and responses are ignored even if it considers itself a member. Thread-safe.
  *
  * <p>The members come from the replicated state. A node that lags behind also learns them from
- * peers that have applied more: the newest version wins.
+ * peers that have applied more of the log: the newest version wins.
  */
 public final class MemberRegistry implements Introductions {
     /**
@@ -56,10 +56,8 @@ public final class MemberRegistry implements Introductions {
      */
     private volatile Enrollment enrollment;
 
-    /**
-     * The last caller that listed this node in its cluster while this node was not yet a member.
-     */
-    private volatile @Nullable Introduction claimant;
+    /** The last peer that connected and listed this node as a member before this node had joined. */
+    private volatile @Nullable Introduction discoveredPeer;
 
     private volatile Consumer<String> predecessorListener = node -> {};
 
@@ -113,35 +111,34 @@ public final class MemberRegistry implements Introductions {
      * Sets the listener that receives the id of each node found running in a cluster that this one
      * replaced.
      */
-    void onPredecessor(Consumer<String> listener) {
+    void setPredecessorListener(Consumer<String> listener) {
         predecessorListener = listener;
     }
 
     /** Saves the cluster's {@link Origin#epoch} if it has increased. May block on disk I/O. */
     synchronized void raiseEpoch(long epoch) {
         if (enrollment.isMember() && epoch > enrollment.origin().epoch()) {
-            boolean unused = save(enrollment.with(enrollment.origin().withEpochAtLeast(epoch)));
+            boolean unused = save(enrollment.withOrigin(enrollment.origin().withEpochAtLeast(epoch)));
         }
     }
 
     /**
-     * Stops this node if the peer's cluster has replaced this cluster. In the opposite case,
-     * notifies the {@link #onPredecessor} listener.
+     * Stops this node if the peer's cluster has replaced this cluster. If this cluster has replaced the peer's, notifies the {@link #setPredecessorListener} listener.
      */
-    void meet(Introduction peer) {
+    void checkClusterRelation(Introduction peer) {
         switch (Relation.of(new Introduction(clusterName, nodeId, false, enrollment), peer)) {
-            case SUCCESSOR -> supersede(peer.nodeId());
+            case SUCCESSOR -> markSuperseded(peer.nodeId());
             case PREDECESSOR -> predecessorListener.accept(peer.nodeId());
             case NONE -> {}
         }
     }
 
     /** Marks this node as superseded and stops it, even if the mark cannot be saved. */
-    private synchronized void supersede(String successor) {
+    private synchronized void markSuperseded(String successor) {
         if (enrollment.isMember()) {
             LOG.warn("Node {} belongs to a restored cluster that replaces this one", successor);
             Enrollment next =
-                    enrollment.as(State.SUPERSEDED, enrollment.cluster(), enrollment.members());
+                    enrollment.withState(State.SUPERSEDED, enrollment.cluster(), enrollment.members());
             boolean unused = save(next);
             enrollment = next;
             onRemoved.run();
@@ -169,28 +166,23 @@ public final class MemberRegistry implements Introductions {
      * Saves the enrollment before it takes effect: peers may learn of it, so it must survive a
      * crash.
      */
-    synchronized void become(Enrollment next) throws IOException, NodeStartException {
+    synchronized void saveAndAdopt(Enrollment next) throws IOException, NodeStartException {
         disk.save(next);
         enrollment = next;
     }
 
     /**
-     * Saves and adopts {@code next}, unless an invitation has replaced {@code from} in the
+     * Saves and adopts {@code next}, unless an invitation has replaced {@code expected} in the
      * meantime.
      */
-    synchronized void become(Enrollment from, Enrollment next)
+    synchronized void saveAndAdopt(Enrollment expected, Enrollment next)
             throws IOException, NodeStartException {
-        if (enrollment.equals(from) && !next.equals(from)) {
-            become(next);
+        if (enrollment.equals(expected) && !next.equals(expected)) {
+            saveAndAdopt(next);
         }
     }
 
-    /**
-     * Returns the members saved on this node's disk. Members being added appear as voters, so the
-     * result has a lower version than any replicated membership. A caller that asks several nodes
-     * then prefers the other responses, and does not conclude from this one that a change is
-     * complete.
-     */
+    /** Returns the members saved on this node's disk. Members that are still being added appear as voters, which could make a change look complete. The result is therefore given a lower version than any replicated membership, so that a caller that asks several nodes prefers the other responses. */
     public Membership saved() {
         Enrollment ownEnrollment = enrollment;
         return ownEnrollment.version() == 0
@@ -206,7 +198,7 @@ public final class MemberRegistry implements Introductions {
     /** Adopts a peer's membership if it is newer and the peer belongs to this cluster. */
     void learnMembersOf(Introduction peer) {
         Enrollment peerEnrollment = peer.enrollment();
-        if (peerEnrollment.isMember() && !isOfAnotherCluster(peer)) {
+        if (peerEnrollment.isMember() && !belongsToAnotherCluster(peer)) {
             learnMembers(peerEnrollment.version(), peerEnrollment.members());
             if (peerEnrollment.origin().epoch() > enrollment.origin().epoch()
                     && peerEnrollment.cluster().equals(enrollment.cluster())) {
@@ -231,10 +223,10 @@ public final class MemberRegistry implements Introductions {
             Introduction peer = introduction.isEmpty() ? null : Introduction.parse(introduction);
             if (peer != null && peer.isInvitation()) {
                 acceptInvitation(peer);
-            } else if (peer != null && isClaimedBy(peer)) {
-                claimant = peer;
+            } else if (peer != null && isAwaitedBy(peer)) {
+                discoveredPeer = peer;
             }
-            return refusal(peer);
+            return reasonToRefuse(peer);
         } catch (IllegalArgumentException unreadable) {
             return logRefusal("its introduction is invalid: " + unreadable.getMessage());
         }
@@ -244,7 +236,7 @@ public final class MemberRegistry implements Introductions {
     public @Nullable String checkPeer(String introduction) {
         try {
             Introduction peer = introduction.isEmpty() ? null : Introduction.parse(introduction);
-            String refusal = refusal(peer);
+            String refusal = reasonToRefuse(peer);
             if (refusal == null && peer != null) {
                 learnDisk(peer);
             }
@@ -254,7 +246,8 @@ public final class MemberRegistry implements Introductions {
         }
     }
 
-    private boolean isClaimedBy(Introduction peer) {
+/** Whether the peer lists this node as a member, although this node has not joined yet. */
+    private boolean isAwaitedBy(Introduction peer) {
         Enrollment ownEnrollment = enrollment;
         return !ownEnrollment.isMember()
                 && peer.enrollment().isMember()
@@ -264,12 +257,9 @@ public final class MemberRegistry implements Introductions {
                         peer.enrollment());
     }
 
-    /**
-     * Returns the last member that called and listed this node in its cluster. It may be missing
-     * from this node's configuration.
-     */
-    Optional<Introduction> claimant() {
-        return Optional.ofNullable(claimant);
+    /** Returns the last peer that connected and listed this node as a member before this node had joined. That peer may be missing from this node's configuration. */
+    Optional<Introduction> discoveredPeer() {
+        return Optional.ofNullable(discoveredPeer);
     }
 
     /** Saves the invitation before it is answered; if that fails, the node is not invited. */
@@ -278,24 +268,24 @@ public final class MemberRegistry implements Introductions {
         if (!mayBootstrap
                 || !enrollment.hasSeenNoCluster()
                 || !inviter.group().equals(clusterName)
-                || !Bootstrap.isFirst(inviter.nodeId(), enrollment)
+                || !Bootstrap.isInviter(inviter.nodeId(), enrollment)
                 || !draft.hasSameAddresses(enrollment)
-                || !draft.has(nodeId, enrollment.disk())) {
+                || !draft.hasMember(nodeId, enrollment.disk())) {
             return;
         }
-        Enrollment invited = enrollment.as(State.INVITED, draft.cluster(), draft.members());
+        Enrollment invited = enrollment.withState(State.INVITED, draft.cluster(), draft.members());
         if (!invited.equals(enrollment)) {
             try {
-                become(invited);
+                saveAndAdopt(invited);
             } catch (IOException | NodeStartException | UncheckedIOException failure) {
                 LOG.error("The invitation of {} cannot be saved", inviter.nodeId(), failure);
             }
         }
     }
 
-    private @Nullable String refusal(@Nullable Introduction peer) {
+    private @Nullable String reasonToRefuse(@Nullable Introduction peer) {
         if (peer != null) {
-            meet(peer);
+            checkClusterRelation(peer);
         }
         if (!enrollment.isMember()) {
             return "node %s is not a member yet".formatted(nodeId);
@@ -307,7 +297,7 @@ public final class MemberRegistry implements Introductions {
                     : null;
         }
         Enrollment peerEnrollment = peer.enrollment();
-        if (isOfAnotherCluster(peer)) {
+        if (belongsToAnotherCluster(peer)) {
             return logRefusal(
                     "node %s belongs to another cluster: correct \"members\" there or here"
                             .formatted(peer.nodeId()));
@@ -329,9 +319,9 @@ public final class MemberRegistry implements Introductions {
         if (!ownEnrollment.isMember()) {
             return "node %s is no longer a member".formatted(nodeId);
         }
-        // Before the members were in the replicated state, a disk or a member may be unknown.
+        // Until the membership is first replicated, a member or its disk id may be unknown.
         boolean isUnknown = memberRecord == null || memberRecord.disk().isEmpty();
-        if (ownEnrollment.has(id, peerEnrollment.disk())
+        if (ownEnrollment.hasMember(id, peerEnrollment.disk())
                 || (isUnknown && (ownEnrollment.version() == 0 || !peerEnrollment.isMember()))) {
             return null;
         }
@@ -343,7 +333,7 @@ public final class MemberRegistry implements Introductions {
                         .formatted(id);
     }
 
-    private boolean isOfAnotherCluster(Introduction peer) {
+    private boolean belongsToAnotherCluster(Introduction peer) {
         Enrollment peerEnrollment = peer.enrollment();
         return !peer.group().equals(clusterName)
                 || (knowsCluster()
@@ -360,9 +350,9 @@ public final class MemberRegistry implements Introductions {
         if (!enrollment.isMember() || version <= enrollment.version()) {
             return;
         }
-        Enrollment next = enrollment.with(version, members);
-        boolean isRemoved = !next.has(nodeId, enrollment.disk());
-        if (save(isRemoved ? next.as(State.REMOVED, enrollment.cluster(), members) : next)
+        Enrollment next = enrollment.withMembers(version, members);
+        boolean isRemoved = !next.hasMember(nodeId, enrollment.disk());
+        if (save(isRemoved ? next.withState(State.REMOVED, enrollment.cluster(), members) : next)
                 && isRemoved) {
             onRemoved.run();
         }
@@ -387,7 +377,7 @@ public final class MemberRegistry implements Introductions {
                                                 ? member.withDisk(peerEnrollment.disk())
                                                 : member)
                         .toList();
-        Enrollment updated = enrollment.as(State.MEMBER, cluster, members);
+        Enrollment updated = enrollment.withState(State.MEMBER, cluster, members);
         if (!updated.equals(enrollment)) {
             boolean unused = save(updated);
         }
@@ -395,7 +385,7 @@ public final class MemberRegistry implements Introductions {
 
     private boolean save(Enrollment next) {
         try {
-            become(next);
+            saveAndAdopt(next);
             return true;
         } catch (IOException | NodeStartException | UncheckedIOException failure) {
             LOG.warn(

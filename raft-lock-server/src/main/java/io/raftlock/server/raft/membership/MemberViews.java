@@ -58,11 +58,11 @@ public final class MemberViews {
     }
 
     private MemberView view(Response.Member member) {
-        Optional<String> reply =
+        Optional<String> advertisedClientAddress =
                 member.addresses().id().equals(nodeId)
                         ? Optional.of(clientAddress)
                         : pings.replyOf(Peers.endpoint(member.addresses().raft()));
-        return new MemberView(member, reply.isPresent(), reply.orElse(""));
+        return new MemberView(member, advertisedClientAddress.isPresent(), advertisedClientAddress.orElse(""));
     }
 
     /** Returns the voters, and then the members that are being added. */

@@ -45,7 +45,7 @@ public final class MembershipChanger implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipChanger.class);
 
     private static final long ADVANCE_INTERVAL_MILLIS = 200;
-    private static final int MAX_REQUESTS = 16;
+    private static final int MAX_QUEUED_REQUESTS = 16;
 
     /** The group in which this node takes part. */
     public interface Group {
@@ -84,14 +84,11 @@ public final class MembershipChanger implements AutoCloseable {
     private boolean isAdvanceScheduled;
     private boolean isEngineBusy;
 
-    /**
-     * The membership whose first step the engine has confirmed, and which only needs that step
-     * recorded.
-     */
+    /** The last membership whose first pending step the engine has carried out. Until the membership version changes, that step still has to be recorded in the replicated state. */
     private @Nullable Membership confirmedMembership;
 
     /** The last logged reason for waiting on each new member, by id. */
-    private final Map<String, String> loggedWaits = new HashMap<>();
+    private final Map<String, String> lastWaitReasons = new HashMap<>();
 
     public MembershipChanger(GroupSettings settings, MemberRegistry registry, Group group) {
         this.settings = settings;
@@ -132,7 +129,7 @@ public final class MembershipChanger implements AutoCloseable {
 
     /** Starts the change if it is possible. */
     public void request(MembershipChange change, Consumer<Response> answer) {
-        if (queuedRequests.incrementAndGet() > MAX_REQUESTS) {
+        if (queuedRequests.incrementAndGet() > MAX_QUEUED_REQUESTS) {
             queuedRequests.decrementAndGet();
             answer.accept(new Response.Refused(ErrorCode.BUSY, "too many changes at once"));
             return;
@@ -155,7 +152,7 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     /**
-     * Runs {@code task} on the owning thread, or {@code onRejected} on the caller's after shutdown.
+     * Runs {@code task} on the owning thread, or {@code onRejected} on the calling thread after shutdown.
      */
     private void execute(Runnable task, Runnable onRejected) {
         try {
@@ -283,6 +280,7 @@ public final class MembershipChanger implements AutoCloseable {
         }
     }
 
+/** Checks this node's client address and, on the leader, works on the next pending step. */
     private void advance() {
         long term = group.leaderTerm();
         Membership current = group.membership();
@@ -293,7 +291,7 @@ public final class MembershipChanger implements AutoCloseable {
             scheduleAdvance();
         }
         if (term == 0 || (current.isKnown() && current.steps().isEmpty())) {
-            loggedWaits.clear();
+            lastWaitReasons.clear();
             newcomers.close();
             return;
         }
@@ -302,7 +300,8 @@ public final class MembershipChanger implements AutoCloseable {
             proposeInitialMembership(term);
             return;
         }
-        // Without a new entry, the engine can wait forever for a node that has caught up already.
+        // Append an entry that carries only a timestamp. Without a new entry, the engine may never
+        // notice that a new member has caught up.
         group.propose(term, new Command.Stamp(), verdict -> {});
         if (confirmedMembership != null && confirmedMembership.version() == current.version()) {
             propose(term, confirmedMembership.afterNext());
@@ -310,7 +309,7 @@ public final class MembershipChanger implements AutoCloseable {
             if (current.steps().get(0) instanceof MembershipStep.Remove remove) {
                 remove(term, current, remove);
             } else {
-                addAny(term, current);
+                advanceAnyAddition(term, current);
             }
         }
     }
@@ -361,13 +360,13 @@ public final class MembershipChanger implements AutoCloseable {
      * Advances the addition of whichever new member is ready, so that a missing one does not block
      * the others.
      */
-    private void addAny(long term, Membership current) {
+    private void advanceAnyAddition(long term, Membership current) {
         List<MembershipStep.Add> additions = current.nextAdditions();
         List<PeerId> voters = voters();
         for (MembershipStep.Add add : additions) {
             if (voters.contains(Peers.of(add.member()))) {
-                // It is already a voter, which must be recorded even if the node is down.
-                changeVoters(term, current.withFirst(add), add.member(), true);
+                // The new member is already a voter. Record that even if the member is down.
+                changeVoters(term, current.withFirst(add), add.member(), /* isAddition= */ true);
                 return;
             }
         }
@@ -381,14 +380,14 @@ public final class MembershipChanger implements AutoCloseable {
                                                 member -> Peers.endpoint(member.raftAddress()))));
         for (MembershipStep.Add add : additions) {
             Answer answer = answers.getOrDefault(add.member().id(), Answer.none("no answer"));
-            if (add(term, current.withFirst(add), add.member(), answer)) {
+            if (advanceAddition(term, current.withFirst(add), add.member(), answer)) {
                 return;
             }
         }
     }
 
     /** Takes the next step of the first addition; returns false if its node is not ready for it. */
-    private boolean add(long term, Membership current, MemberRecord member, Answer answer) {
+    private boolean advanceAddition(long term, Membership current, MemberRecord member, Answer answer) {
         Introduction introduction = answer.introduction();
         if (introduction == null || !introduction.nodeId().equals(member.id())) {
             logWait(
@@ -410,15 +409,15 @@ public final class MembershipChanger implements AutoCloseable {
         } else if (!member.disk().equals(disk)) {
             logWait(member, "it has returned with a different disk: cancel, and add it again");
         } else if (introduction.enrollment().isMember()) {
-            loggedWaits.remove(member.id());
-            changeVoters(term, current, member, true);
+            lastWaitReasons.remove(member.id());
+            changeVoters(term, current, member, /* isAddition= */ true);
             return true;
         }
         return false;
     }
 
     private void logWait(MemberRecord member, String reason) {
-        if (!reason.equals(loggedWaits.put(member.id(), reason))) {
+        if (!reason.equals(lastWaitReasons.put(member.id(), reason))) {
             LOG.info("Waits for {} at {}: {}", member.id(), member.raftAddress(), reason);
         }
     }
@@ -429,7 +428,7 @@ public final class MembershipChanger implements AutoCloseable {
             // The next leader removes this node.
             group.transferLeadership();
         } else {
-            changeVoters(term, current, member, false);
+            changeVoters(term, current, member, /* isAddition= */ false);
         }
     }
 

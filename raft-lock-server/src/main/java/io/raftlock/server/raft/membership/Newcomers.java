@@ -27,9 +27,9 @@ final class Newcomers implements AutoCloseable {
     }
 
     /**
-     * Whether a node can be added.
+     * The result of checking whether a node can be added.
      *
-     * @param objection why not, for the operator; empty if it can
+     * @param objection why the node cannot be added, worded for the operator; empty if it can be added
      * @param disk the node's disk id, if it can be added
      */
     record Check(String objection, String disk) {}
@@ -97,7 +97,7 @@ final class Newcomers implements AutoCloseable {
             inquiry = new Inquiry(settings, Peers.endpoint(ownAddress()));
         }
         Map<String, Answer> answers = inquiry.ask(nodes, registry.own());
-        answers.values().forEach(answer -> answer.ifIntroduced(registry::meet));
+        answers.values().forEach(answer -> answer.ifIntroduced(registry::checkClusterRelation));
         return answers;
     }
 

@@ -5,8 +5,7 @@ import io.raftlock.server.raft.membership.Enrollment.State;
 
 /**
  * How a peer's cluster relates to this node's. Two clusters compete for the same clients if they
- * have the same name, and one counts the other's node as a member, by id and address. Only then may
- * one shut down the other: a name alone, or a reused IP address, proves nothing.
+ * have the same name, and either cluster lists a node of the other as its own member, with the same id and address. Only then may one cluster shut down the other: a name alone, or a reused IP address, proves nothing.
  */
 enum Relation {
     /** The peer is in the same cluster, an unrelated one, or none. */
@@ -21,7 +20,8 @@ enum Relation {
     static Relation of(Introduction self, Introduction peer) {
         Enrollment ownEnrollment = self.enrollment();
         Enrollment peerEnrollment = peer.enrollment();
-        // A peer that was superseded by this very introduction already reports that state.
+        // A superseded peer counts too: it may have become superseded just now, on receiving this
+        // node's introduction.
         boolean competes =
                 ownEnrollment.isMember()
                         && (peerEnrollment.isMember() || peerEnrollment.state() == State.SUPERSEDED)

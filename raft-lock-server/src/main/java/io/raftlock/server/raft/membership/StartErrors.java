@@ -24,7 +24,7 @@ public final class StartErrors {
                 .formatted(settings.nodeId(), settings.storage().directory());
     }
 
-    /** Returns a permanent startup failure: restarting with the same data cannot succeed. */
+    /** Returns an error that stops the node for good: restarting with the same data cannot succeed. */
     public static NodeStartException forGood(String message) {
         return new NodeStartException(message, new NodeRemovedException(message));
     }
@@ -38,9 +38,9 @@ public final class StartErrors {
     /**
      * Returns the error for a member that has lost its data.
      *
-     * @param witness the member that has a different disk id for this node
+     * @param reporterId the member that has a different disk id for this node
      */
-    static NodeStartException lostDisk(GroupSettings settings, String witness) {
+    static NodeStartException lostDisk(GroupSettings settings, String reporterId) {
         return new NodeStartException(
                 ("node %s has no data in %s, but its cluster already exists, according to %s:"
                                 + " without its data it would endanger locks that are held. If"
@@ -50,7 +50,7 @@ public final class StartErrors {
                         .formatted(
                                 settings.nodeId(),
                                 settings.storage().directory(),
-                                witness,
+                                reporterId,
                                 settings.nodeId()));
     }
 

@@ -53,7 +53,7 @@ class RelationTest {
     private static Introduction superseded(Introduction node) {
         Enrollment its = node.enrollment();
         return new Introduction(
-                "c", node.nodeId(), false, its.as(State.SUPERSEDED, its.cluster(), its.members()));
+                "c", node.nodeId(), false, its.withState(State.SUPERSEDED, its.cluster(), its.members()));
     }
 
     /** Members are given as id@address. */
