@@ -9,7 +9,7 @@ final class Alarm {
 
     private volatile long deadlineNanos;
     private volatile boolean isSet;
-    private volatile boolean isEnded;
+    private volatile boolean isStopped;
 
     Alarm(Runnable task, String threadName) {
         this.task = task;
@@ -36,11 +36,11 @@ final class Alarm {
     }
 
     /**
-     * Ends the thread: the task does not run after this returns. The task itself must not call this
+     * Stops the thread: the task does not run after this returns. The task itself must not call this
      * method.
      */
-    void end() {
-        isEnded = true;
+    void stop() {
+        isStopped = true;
         LockSupport.unpark(thread);
         try {
             thread.join();
@@ -50,7 +50,7 @@ final class Alarm {
     }
 
     private void run() {
-        while (!isEnded) {
+        while (!isStopped) {
             long remainingNanos = isSet ? deadlineNanos - System.nanoTime() : Long.MAX_VALUE;
             if (remainingNanos > 0) {
                 LockSupport.parkNanos(this, remainingNanos);

@@ -37,7 +37,7 @@ import java.util.function.Consumer;
 /**
  * The state machine that the engine calls: it applies committed entries, takes and loads snapshots,
  * and passes on changes of leadership. All methods run on the apply thread, the only writer of the
- * state, and must not block it.
+ * state, and must not block.
  *
  * <p>The apply thread is whichever thread handles committed entries at the moment, one at a time:
  * see {@link io.raftlock.queue}.
@@ -45,7 +45,7 @@ import java.util.function.Consumer;
 final class ApplyAdapter extends StateMachineAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ApplyAdapter.class);
 
-    /** Any code except EIO, which would stop the node: a failed snapshot is retried later. */
+    /** The status code for a failed snapshot, which is retried later. Any code will do except EIO, which would make the engine stop the node. */
     private static final int SNAPSHOT_FAILED = -1;
 
     private final int newestFormat;
@@ -121,6 +121,7 @@ final class ApplyAdapter extends StateMachineAdapter {
                 appliedTerm = entries.getTerm();
                 listeners.notifyListeners(listener -> listener.termBegan(appliedTerm));
             }
+            // An entry that this node proposed is still attached, and needs no decoding.
             if (entries.done() instanceof PendingEntry pending) {
                 metrics.commits().record(System.nanoTime() - pending.proposedNanos());
                 Applied applied = state.apply(index, pending.entry());
@@ -156,9 +157,10 @@ final class ApplyAdapter extends StateMachineAdapter {
     @Override
     public void onLeaderStart(long term) {
         Snapshot currentState = state.snapshot();
-        // Notify the listeners first, to set the cluster clock before it stamps the first entry.
+        // Notify the listeners first: they set the cluster clock, which the proposer needs to
+        // timestamp its first entry.
         listeners.notifyListeners(listener -> listener.leaderStarted(term, currentState));
-        leaderHint.selfLeads(term);
+        leaderHint.setSelfAsLeader(term);
         metrics.leaderKnown(term);
         proposer.leaderStarted(term);
         listeners.notifyListeners(LogListener::leaderReady);
@@ -167,14 +169,14 @@ final class ApplyAdapter extends StateMachineAdapter {
     @Override
     public void onLeaderStop(Status status) {
         proposer.leaderStopped();
-        leaderHint.nobodyLeads();
+        leaderHint.clearLeader();
         listeners.notifyListeners(LogListener::leaderStopped);
         LOG.debug("This node stepped down: {}", status.getErrorMsg());
     }
 
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
-        leaderHint.leads(context.getLeaderId(), context.getTerm());
+        leaderHint.setLeader(context.getLeaderId(), context.getTerm());
         metrics.leaderKnown(context.getTerm());
         String leader = leaderHint.now().leaderId();
         if (!leader.isEmpty()) {
@@ -184,7 +186,7 @@ final class ApplyAdapter extends StateMachineAdapter {
 
     @Override
     public void onStopFollowing(LeaderChangeContext context) {
-        leaderHint.nobodyLeads();
+        leaderHint.clearLeader();
     }
 
     // -- snapshots

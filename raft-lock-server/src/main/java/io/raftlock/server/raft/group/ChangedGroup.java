@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Adapts the Raft group for the {@link MembershipChanger}. Thread-safe. */
+/** The Raft group whose members the {@link MembershipChanger} changes. Thread-safe. */
 record ChangedGroup(
         Proposer proposer,
         ReplicatedState state,

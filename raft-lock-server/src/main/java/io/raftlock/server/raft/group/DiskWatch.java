@@ -59,7 +59,7 @@ final class DiskWatch implements AutoCloseable {
     /**
      * The backoff after the last transfer, or zero if none was attempted since space became low.
      */
-    private Duration pause = Duration.ZERO;
+    private Duration backoff = Duration.ZERO;
 
     /**
      * Creates a watch that is not yet started.
@@ -141,7 +141,7 @@ final class DiskWatch implements AutoCloseable {
         boolean isLow = freeBytes < (wasLow ? lowBytes + lowBytes / 4 : lowBytes);
         lastReading = new DiskSpace(freeBytes, isLow);
         if (isLow && !wasLow) {
-            pause = Duration.ZERO;
+            backoff = Duration.ZERO;
             LOG.warn(
                     "disk space is low: {} free for {}, less than {}; this node transfers"
                             + " leadership, and stops when its disk is full: make room",
@@ -157,12 +157,12 @@ final class DiskWatch implements AutoCloseable {
     }
 
     private boolean isTransferDue(long nowNanos) {
-        return pause.isZero() || nowNanos - lastTransferNanos >= pause.toNanos();
+        return backoff.isZero() || nowNanos - lastTransferNanos >= backoff.toNanos();
     }
 
     private void transferLeadership(long nowNanos) {
         lastTransferNanos = nowNanos;
-        pause = nextPause(pause);
+        backoff = nextBackoff(backoff);
         boolean isTransferred = transferLeadership.getAsBoolean();
         String reason = lastReading.free() + " of disk space free";
         if (isTransferred) {
@@ -172,12 +172,12 @@ final class DiskWatch implements AutoCloseable {
                     "no other member took over leadership: {}; the next attempt is in {} s, if"
                             + " this node still leads",
                     reason,
-                    pause.toSeconds());
+                    backoff.toSeconds());
         }
     }
 
-    private static Duration nextPause(Duration pause) {
-        Duration doubledPause = pause.isZero() ? FIRST_PAUSE : pause.multipliedBy(2);
-        return doubledPause.compareTo(LONGEST_PAUSE) < 0 ? doubledPause : LONGEST_PAUSE;
+    private static Duration nextBackoff(Duration backoff) {
+        Duration doubledBackoff = backoff.isZero() ? FIRST_PAUSE : backoff.multipliedBy(2);
+        return doubledBackoff.compareTo(LONGEST_PAUSE) < 0 ? doubledBackoff : LONGEST_PAUSE;
     }
 }

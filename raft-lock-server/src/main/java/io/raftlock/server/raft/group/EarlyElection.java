@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Replaces a leader whose process has ended, without waiting for the election timeout. Owned by the
  * thread of its scheduler.
  *
- * <p>The survivors notice at nearly the same moment. They all grant pre-votes at once, but take
+ * <p>The surviving nodes notice the crash at nearly the same moment. They all grant pre-votes at once, but take
  * turns to request them, in the order of their addresses, which avoids most split votes. A request
  * can come before the others have noticed, so it is repeated at growing intervals. After an
  * election timeout the engine's own timers take over.
@@ -28,18 +28,14 @@ final class EarlyElection {
     private static final long FIRST_RETRY_MILLIS = 20;
 
     /**
-     * A vote without a winner after this long counts as split. Doubles each time, for slow disks.
+     * A vote without a winner after this long counts as split. The timeout doubles with each vote, to allow for slow disks.
      */
-    static final long VOTE_MILLIS = 300;
+    static final long VOTE_TIMEOUT_MILLIS = 300;
 
-    /**
-     * The number of alarms (calls of {@link #crashed}) in one term after which the leader is
-     * assumed to be alive behind a firewall. One is too few: a crashed leader's last request may be
-     * read after the alarm, and cancel it.
-     */
-    static final int MAX_ALARMS = 3;
+    /** The number of {@link #onSuspectedCrash} calls in one term after which the leader is assumed to be alive behind a firewall. A limit of one would be too low: a crashed leader's last request may be read after the first report, which restarts the election timeout. */
+    static final int MAX_CRASH_REPORTS = 3;
 
-    /** How long further alarms in the same term are ignored. */
+    /** How long further crash reports in the same term are ignored. */
     static final long HOLD_OFF_MILLIS = 10_000;
 
     private final PeerId self;
@@ -47,7 +43,7 @@ final class EarlyElection {
     private final long timeoutMillis;
     private final Scheduler scheduler;
     private @Nullable Campaign latestCampaign;
-    private int alarms;
+    private int crashReports;
 
     /** A thread and its clock. */
     interface Scheduler {
@@ -69,14 +65,14 @@ final class EarlyElection {
     }
 
     /** Called when a current or former leader appears to have crashed. */
-    void crashed(PeerId node) {
+    void onSuspectedCrash(PeerId node) {
         long term = engine.term();
         boolean isRepeated =
                 latestCampaign != null
                         && latestCampaign.firstTerm == term
                         && scheduler.nowMillis() - latestCampaign.startMillis < HOLD_OFF_MILLIS;
-        alarms = isRepeated ? alarms + 1 : 1;
-        if (alarms > MAX_ALARMS || !engine.expireLeader(node)) {
+        crashReports = isRepeated ? crashReports + 1 : 1;
+        if (crashReports > MAX_CRASH_REPORTS || !engine.expireLeader(node)) {
             return;
         }
         LOG.info(
@@ -102,7 +98,7 @@ final class EarlyElection {
         private final long startMillis = scheduler.nowMillis();
         private long term;
         private long retryMillis = FIRST_RETRY_MILLIS;
-        private long voteMillis = VOTE_MILLIS;
+        private long voteTimeoutMillis = VOTE_TIMEOUT_MILLIS;
         private boolean isVoting;
 
         Campaign(long term, long staggerMillis) {
@@ -121,8 +117,8 @@ final class EarlyElection {
                 // A vote is under way, which another pre-vote would disturb.
                 term = currentTerm;
                 isVoting = true;
-                scheduler.schedule(this, voteMillis + staggerMillis);
-                voteMillis *= 2;
+                scheduler.schedule(this, voteTimeoutMillis + staggerMillis);
+                voteTimeoutMillis *= 2;
                 return;
             }
             if (!engine.hasLeader()) {

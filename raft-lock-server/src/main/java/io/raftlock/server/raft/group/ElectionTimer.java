@@ -15,7 +15,7 @@ import java.util.List;
  * later heartbeat still denies pre-votes. After that, retries are left to the engine.
  */
 final class ElectionTimer {
-    /** A turn must outlast a round trip, so it grows with the timeout. */
+    /** The number of turns that fit in an election timeout. A turn must outlast a round trip, so its length scales with the timeout. */
     private static final int TURNS_PER_TIMEOUT = 50;
 
     private final PeerId self;
@@ -41,7 +41,8 @@ final class ElectionTimer {
     private void check() {
         long remainingMillis = engine.timeoutLeftMillis();
         if (remainingMillis > 0) {
-            // A heartbeat can shorten a timeout that the election backoff has extended.
+            // Wait at most one normal timeout: ElectionBackoff may have extended the current
+            // timeout, and a heartbeat would cancel that extension.
             scheduler.schedule(this::check, Math.min(remainingMillis, timeoutMillis));
         } else if (-remainingMillis > timeoutMillis / 3 || !scheduleTurn(-remainingMillis)) {
             scheduler.schedule(this::check, timeoutMillis);

@@ -44,7 +44,7 @@ final class GroupLeadership {
     private final Supplier<@Nullable Node> node;
     private final Executor callbacks;
     private final LeadershipTransfer transfer;
-    private final Function<Endpoint, String> memberAt;
+    private final Function<Endpoint, String> memberIdAt;
     private final GroupMetrics metrics;
     private final AtomicBoolean isTransferRequested = new AtomicBoolean();
 
@@ -52,23 +52,23 @@ final class GroupLeadership {
      * Creates the leadership tracker for a node.
      *
      * @param node returns this node's engine, or null before it starts
-     * @param memberAt returns the id of the member with that Raft address, or an empty string
+     * @param memberIdAt returns the id of the member with that Raft address, or an empty string
      * @param callbacks runs the callbacks of {@link #confirm}
      */
     GroupLeadership(
             GroupSettings settings,
             Proposer proposer,
             Supplier<@Nullable Node> node,
-            Function<Endpoint, String> memberAt,
+            Function<Endpoint, String> memberIdAt,
             Executor callbacks) {
         this.nodeId = settings.nodeId();
-        this.hint = new LeaderHint(nodeId, memberAt);
+        this.hint = new LeaderHint(nodeId, memberIdAt);
         this.proposer = proposer;
         this.node = node;
         this.callbacks = callbacks;
         this.transfer = new LeadershipTransfer(this::isLedByAnother);
-        this.memberAt = memberAt;
-        PeerWatch watch = new PeerWatch(this::peers, callbacks);
+        this.memberIdAt = memberIdAt;
+        PeerWatch watch = new PeerWatch(this::peerReachability, callbacks);
         metrics =
                 new GroupMetrics(() -> isLeading() ? watch.peers() : Collections.emptySortedMap());
     }
@@ -78,11 +78,11 @@ final class GroupLeadership {
     }
 
     /** Returns whether each other voter answers this leader, by id. May block. */
-    private SortedMap<String, Boolean> peers() {
+    private SortedMap<String, Boolean> peerReachability() {
         SortedMap<String, Boolean> peers = new TreeMap<>();
         Node engine = node.get();
         if (engine != null) {
-            List<PeerId> alivePeers = LeadershipTransfer.alive(engine);
+            List<PeerId> alivePeers = LeadershipTransfer.aliveVoters(engine);
             if (!alivePeers.isEmpty()) {
                 voters(engine).forEach((id, peer) -> peers.put(id, alivePeers.contains(peer)));
                 peers.remove(nodeId);
@@ -94,7 +94,7 @@ final class GroupLeadership {
     private SortedMap<String, PeerId> voters(Node engine) {
         SortedMap<String, PeerId> voters = new TreeMap<>();
         for (PeerId peer : NodeInternals.voters(engine)) {
-            String id = memberAt.apply(peer.getEndpoint());
+            String id = memberIdAt.apply(peer.getEndpoint());
             voters.put(id.isEmpty() ? peer.getEndpoint().toString() : id, peer);
         }
         return voters;
@@ -112,6 +112,7 @@ final class GroupLeadership {
         return proposer.leaderTerm() != 0 && NodeInternals.leads(node.get());
     }
 
+/** Returns this node's current role and term, and the leader that it knows of. */
     Leadership now() {
         // Read in this order: a node publishes itself as the leader before it accepts proposals.
         boolean isLeader = isLeading();
@@ -145,15 +146,15 @@ final class GroupLeadership {
             callbacks.execute(() -> onResult.accept(false));
             return;
         }
-        // If this node has lost leadership meanwhile, its engine forwards the read-index request to
-        // the new leader, which confirms it. By then this node has applied the first entry of the
-        // new term, so its own term has changed.
+        // A successful read-index request alone proves nothing: if this node has lost leadership,
+        // its engine forwards the request to the new leader. In that case this node applies the
+        // first entry of the new term before the request completes, so comparing terms detects the
+        // change.
         ReadIndexClosure closure =
                 new ReadIndexClosure(CONFIRM_TIMEOUT_MILLIS) {
                     @Override
                     public void run(Status status, long index, byte[] context) {
-                        // Leave this thread, which reads a peer's heartbeat responses: the callback
-                        // may wait until an entry is applied.
+                        // Switch threads: the callback may block until an entry is applied, and this thread must keep reading a peer's heartbeat responses.
                         callbacks.execute(
                                 () ->
                                         onResult.accept(
@@ -223,7 +224,7 @@ final class GroupLeadership {
                     "found no voter with that id, expected one of %s"
                             .formatted(String.join(", ", voters.keySet())));
         }
-        if (!LeadershipTransfer.alive(engine).contains(successor)) {
+        if (!LeadershipTransfer.aliveVoters(engine).contains(successor)) {
             return Optional.of(
                     memberId + " does not answer the leader: start it, or choose another member");
         }

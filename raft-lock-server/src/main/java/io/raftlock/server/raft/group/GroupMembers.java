@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Tracks and changes the group's membership on this node. There are no members before startup.
+ * Tracks and changes the group's membership on this node. Reports no members until {@link #open} is called.
  * Thread-safe.
  */
 final class GroupMembers implements LogListener, AutoCloseable {
@@ -41,17 +41,13 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private volatile @Nullable MemberViews views;
     private volatile @Nullable GraceKeeper graceKeeper;
 
-    /**
-     * Until this is set, learning that a restored cluster has replaced this one fails startup
-     * instead of calling the fatal handler.
-     */
+    /** Whether the node has finished joining. This decides how the node stops if a restored cluster has replaced its cluster: by failing startup if false, or through the fatal handler if true. */
     private volatile boolean hasJoined;
 
     /**
      * Creates an instance with no members.
      *
-     * @param fatalHandler called when this node was removed from its cluster, and while it waits
-     *     for others
+     * @param fatalHandler called when this node was removed from its cluster, and while the node waits for other members
      */
     GroupMembers(GroupSettings settings, FatalHandler fatalHandler) {
         this.settings = settings;
@@ -67,7 +63,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
     }
 
     /** Exchanges client addresses with the peers, and learns which of them answer. */
-    void watch(MemberRegistry registry, PeerPings pings) throws NodeStartException {
+    void watchPeers(MemberRegistry registry, PeerPings pings) throws NodeStartException {
         String clientAddress = settings.self().clientAddress();
         pings.advertise(clientAddress);
         views = new MemberViews(settings.nodeId(), clientAddress, registry, pings);
@@ -75,7 +71,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
 
     ClusterView view(Membership appliedMembership) {
         MemberViews currentViews = views;
-        return currentViews == null ? MemberViews.NONE : currentViews.of(newest(appliedMembership));
+        return currentViews == null ? MemberViews.NONE : currentViews.of(appliedOrSaved(appliedMembership));
     }
 
     private void onRemoved() {
@@ -102,7 +98,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
         return directory;
     }
 
-    /** Sets the keeper that prevents a restored cluster from serving alongside its predecessor. */
+    /** Sets the keeper that prevents a restored cluster from serving alongside the cluster that it replaced. */
     void setGraceKeeper(GraceKeeper keeper) {
         graceKeeper = keeper;
     }
@@ -120,7 +116,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
     }
 
     /** Called when the replicated membership changes. */
-    void changed(Membership membership) {
+    void onMembershipChanged(Membership membership) {
         MembershipChanger currentChanger = changer;
         if (currentChanger != null) {
             currentChanger.changed(membership);
@@ -161,7 +157,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
      * Returns the members in the replicated state. Falls back on the members saved on disk if this
      * node has applied no membership since it started.
      */
-    Membership newest(Membership appliedMembership) {
+    Membership appliedOrSaved(Membership appliedMembership) {
         Joining currentJoining = joining;
         return appliedMembership.isKnown() || currentJoining == null
                 ? appliedMembership

@@ -32,7 +32,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Connects a {@link ProgressWatch} and a {@link SnapshotHold} to the group, and runs them on a
+ * Runs the group's stall detection ({@link ProgressWatch}) and snapshot postponement ({@link SnapshotHold}) on a
  * dedicated thread. Any thread may read the results, and never waits for the engine or the state.
  */
 final class GroupProgress implements AutoCloseable {
@@ -68,6 +68,7 @@ final class GroupProgress implements AutoCloseable {
         this.disk = disk;
     }
 
+/** Sets the threads to watch for stalls, and the state size at which new locks are refused. */
     void watchService(List<Executor> threads, long limitBytes) {
         servingThreads = List.copyOf(threads);
         stateLimitBytes = limitBytes;
@@ -84,7 +85,7 @@ final class GroupProgress implements AutoCloseable {
                 () -> {
                     try {
                         currentWatch.check(System.nanoTime());
-                        runningNode.holdSnapshots();
+                        runningNode.postponeSnapshotsIfNeeded();
                     } catch (RuntimeException | Error failure) {
                         // The node would otherwise report its last health forever.
                         failures.report("the progress watch failed", failure);
@@ -113,6 +114,7 @@ final class GroupProgress implements AutoCloseable {
                 : new Leadership(localView.role(), localView.term(), false, reportedLeader);
     }
 
+/** Returns whether the cluster can currently grant locks, and which voters lag behind. */
     Response.Progress now() {
         ProgressWatch currentWatch = watch;
         boolean hasLeader = leadership().isServing(settings.nodeId());
@@ -147,15 +149,15 @@ final class GroupProgress implements AutoCloseable {
          * Postpones snapshots while a follower catches up, by raising the number of new entries
          * that the engine requires for any snapshot, periodic or requested.
          */
-        void holdSnapshots() {
+        void postponeSnapshotsIfNeeded() {
             long snapshotIndex = log.snapshot();
             replication.setSnapshot(snapshotIndex);
-            boolean isHeld =
-                    hold.holds(replication.isFollowerCatchingUp(), snapshotIndex, System.nanoTime())
+            boolean isPostponed =
+                    hold.shouldPostpone(replication.isFollowerCatchingUp(), snapshotIndex, System.nanoTime())
                             && !disk.get().isLow();
             node.getOptions()
                     .setSnapshotLogIndexMargin(
-                            isHeld ? Integer.MAX_VALUE : settings.tuning().snapshotMargin());
+                            isPostponed ? Integer.MAX_VALUE : settings.tuning().snapshotMargin());
         }
 
         @Override

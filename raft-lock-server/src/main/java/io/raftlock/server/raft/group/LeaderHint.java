@@ -8,50 +8,50 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Function;
 
 /**
- * The leader, as last reported by the engine. Written by the apply thread, read by any thread. It
- * is cached because a call to the engine could block while it connects to a peer that is down.
+ * The leader, as last reported by the engine. Written by the apply thread, read by any thread. The leader is cached because asking the engine could block while the engine connects to a peer that is down.
  */
 final class LeaderHint {
+/** The leader's id, or an empty string if no leader is known, and the last reported term. */
     record Hint(String leaderId, long term) {}
 
     /** What the engine reported: the address of another member, or that this node leads. */
     private record Report(@Nullable Endpoint leader, boolean isSelf, long term) {}
 
     private final String nodeId;
-    private final Function<Endpoint, String> memberAt;
+    private final Function<Endpoint, String> memberIdAt;
     private volatile Report report = new Report(null, false, 0);
 
     /**
      * Creates a hint with no known leader.
      *
-     * @param memberAt returns the id of the member with that Raft address, or an empty string.
-     *     Called on each read, because a lagging node may learn of a new member after it has begun
-     *     to follow it
+     * @param memberIdAt returns the id of the member with that Raft address, or an empty string.
+     *     Called on each read, because a lagging node may start following a newly added member before learning that member's id
      */
-    LeaderHint(String nodeId, Function<Endpoint, String> memberAt) {
+    LeaderHint(String nodeId, Function<Endpoint, String> memberIdAt) {
         this.nodeId = nodeId;
-        this.memberAt = memberAt;
+        this.memberIdAt = memberIdAt;
     }
 
+/** Returns the current hint. */
     Hint now() {
         Report lastReport = report;
         if (lastReport.isSelf) {
             return new Hint(nodeId, lastReport.term);
         }
         return new Hint(
-                lastReport.leader == null ? "" : memberAt.apply(lastReport.leader),
+                lastReport.leader == null ? "" : memberIdAt.apply(lastReport.leader),
                 lastReport.term);
     }
 
-    void selfLeads(long term) {
+    void setSelfAsLeader(long term) {
         report = new Report(null, true, term);
     }
 
-    void leads(PeerId leader, long term) {
+    void setLeader(PeerId leader, long term) {
         report = new Report(leader.getEndpoint(), false, term);
     }
 
-    void nobodyLeads() {
+    void clearLeader() {
         report = new Report(null, false, report.term);
     }
 }

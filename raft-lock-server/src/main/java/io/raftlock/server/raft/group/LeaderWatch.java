@@ -20,8 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a node's {@link ElectionTimer}, {@link EarlyElection} and {@link ReplayHandover} on one
- * thread.
+ * Speeds up the replacement of a leader that is silent ({@link ElectionTimer}), has crashed ({@link EarlyElection}) or is still replaying its log ({@link ReplayHandover}). All three run on one thread.
  */
 final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
@@ -29,7 +28,7 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     private final ScheduledExecutorService thread = Engine.elections();
     private final CrashDetector detector;
 
-    /** Must be created before the server handles requests. */
+    /** Starts watching. Must be called before the server handles requests. */
     LeaderWatch(Node node, NettyRpcServer server, TransportSettings transport) {
         EngineElections engine = new EngineElections(node);
         ReplayHandover handover = new ReplayHandover(engine, this);
@@ -37,12 +36,12 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
         int timeoutMillis = node.getOptions().getElectionTimeoutMs();
         EarlyElection election = new EarlyElection(self, engine, timeoutMillis, this);
         new ElectionTimer(self, engine, timeoutMillis, this).start();
-        detector = new CrashDetector(transport, peer -> schedule(() -> election.crashed(peer), 0));
+        detector = new CrashDetector(transport, peer -> schedule(() -> election.onSuspectedCrash(peer), 0));
         server.reportLeadersTo(detector, () -> schedule(handover::onFollowingLeader, 0));
-        node.addReplicatorStateListener(new ElectionListener(() -> schedule(handover::elected, 0)));
+        node.addReplicatorStateListener(new ElectionListener(() -> schedule(handover::onElected, 0)));
     }
 
-    /** Reports an election win without involving the apply thread, which may be far behind. */
+    /** Reports an election win without involving the apply thread, which may be far behind. A new leader creates a replicator for each follower, so the creation of a replicator signals a win. */
     private record ElectionListener(Runnable action) implements Replicator.ReplicatorStateListener {
         @Override
         public void onCreated(PeerId follower) {

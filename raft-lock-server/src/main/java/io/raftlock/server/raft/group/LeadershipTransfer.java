@@ -25,7 +25,7 @@ final class LeadershipTransfer {
 
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Longer than the interval of heartbeats, which carry the commit index of an idle group. */
+    /** How long to wait for the successor's first commit. Exceeds the heartbeat interval, because in an idle group this node learns of the commit from a heartbeat. */
     private static final Duration COMMIT_TIMEOUT = Duration.ofMillis(500);
 
     private static final Duration WARM_UP_TIME = Duration.ofMillis(200);
@@ -54,15 +54,11 @@ final class LeadershipTransfer {
                                         && transferTo(candidate, node, deadlinePassed));
     }
 
-    /**
-     * Returns the transfer targets, oldest member first, since a recently added one is still
-     * warming up. If all are equally old, the engine first picks the one with the longest log; that
-     * one may be down, so the live members follow as fallbacks.
-     */
+    /** Returns the transfer targets in order of joining ({@link PeerId#getIdx}), since a recently added member is still warming up. If all joined together, the list starts with {@link PeerId#ANY_PEER}, for which the engine picks the member with the longest log. That member may be down, so the live members follow as fallbacks. */
     private static List<PeerId> candidates(Node node) {
         PeerId self = node.getNodeId().getPeerId();
         List<PeerId> others =
-                alive(node).stream()
+                aliveVoters(node).stream()
                         .filter(peer -> !peer.equals(self))
                         .sorted(Comparator.comparingInt(PeerId::getIdx))
                         .toList();
@@ -74,8 +70,7 @@ final class LeadershipTransfer {
 
     /**
      * As {@link #transfer}, for a node that is about to stop. The node keeps running until the
-     * successor has committed an entry, and a little longer: the majority may need this node. And
-     * if both nodes share a machine, this node's shutdown would slow the successor, which is still
+     * successor has committed an entry, since the majority may need this node. It then waits a little longer: if both nodes share a machine, this node's shutdown would slow the successor, which is still
      * warming up.
      */
     boolean transferBeforeStop(Node node, BooleanSupplier deadlinePassed) {
@@ -87,13 +82,13 @@ final class LeadershipTransfer {
         if (isTransferred) {
             Polling.until(
                     () -> node.getLastCommittedIndex() > lastIndex,
-                    within(COMMIT_TIMEOUT, deadlinePassed));
-            Polling.until(() -> false, within(WARM_UP_TIME, deadlinePassed));
+                    earlierDeadline(COMMIT_TIMEOUT, deadlinePassed));
+            Polling.until(() -> false, earlierDeadline(WARM_UP_TIME, deadlinePassed));
         }
         return isTransferred;
     }
 
-    private static BooleanSupplier within(Duration time, BooleanSupplier deadlinePassed) {
+    private static BooleanSupplier earlierDeadline(Duration time, BooleanSupplier deadlinePassed) {
         BooleanSupplier timePassed = Polling.deadlineIn(time);
         return () -> timePassed.getAsBoolean() || deadlinePassed.getAsBoolean();
     }
@@ -103,12 +98,12 @@ final class LeadershipTransfer {
      * timeout.
      */
     private static boolean isAlive(Node node, PeerId candidate) {
-        List<PeerId> alive = alive(node);
+        List<PeerId> alive = aliveVoters(node);
         return candidate.equals(PeerId.ANY_PEER) ? alive.size() > 1 : alive.contains(candidate);
     }
 
     /** Returns the voters that have responded recently, this node included. */
-    static List<PeerId> alive(Node node) {
+    static List<PeerId> aliveVoters(Node node) {
         try {
             return node.listAlivePeers();
         } catch (IllegalStateException notLeader) {
@@ -126,8 +121,8 @@ final class LeadershipTransfer {
         boolean hasFinished =
                 Polling.until(
                         () -> node.getNodeState() != State.STATE_TRANSFERRING, deadlinePassed);
-        // If the candidate does not answer, the engine makes this node lead again, or a follower
-        // without a leader if no other member answers either.
+        // If the candidate does not answer, this node resumes leading. If no other member answers
+        // either, this node becomes a follower without a leader.
         return hasFinished
                 && !node.isLeader(false)
                 && Polling.until(isLedByAnother, Polling.deadlineIn(SUCCESSOR_TIMEOUT));

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /**
  * The listeners and the observers of the log. If one of them fails, the node stops: clients or
- * timers could wait forever for an event that it missed, and an audit would have a gap. Used by the
+ * timers could wait forever for a missed event, and an audit would have a gap. Used by the
  * apply thread.
  */
 final class LogListeners {

@@ -16,24 +16,25 @@ import java.util.function.Supplier;
 final class PeerWatch {
     private static final long MAX_WAIT_MILLIS = 50;
 
-    private final Supplier<SortedMap<String, Boolean>> engine;
+    private final Supplier<SortedMap<String, Boolean>> reachabilityQuery;
     private final Executor executor;
     private volatile SortedMap<String, Boolean> lastResult = Collections.emptySortedMap();
-    private CompletableFuture<Void> query = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> latestQuery = CompletableFuture.completedFuture(null);
 
-    PeerWatch(Supplier<SortedMap<String, Boolean>> engine, Executor executor) {
-        this.engine = engine;
+    PeerWatch(Supplier<SortedMap<String, Boolean>> reachabilityQuery, Executor executor) {
+        this.reachabilityQuery = reachabilityQuery;
         this.executor = executor;
     }
 
+/** Returns whether each peer is reachable, by member id. */
     synchronized SortedMap<String, Boolean> peers() {
-        if (query.isDone()) {
+        if (latestQuery.isDone()) {
             try {
-                query = CompletableFuture.runAsync(() -> lastResult = engine.get(), executor);
+                latestQuery = CompletableFuture.runAsync(() -> lastResult = reachabilityQuery.get(), executor);
             } catch (RejectedExecutionException stopped) {
                 return lastResult;
             }
-            query.copy().completeOnTimeout(null, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
+            latestQuery.copy().completeOnTimeout(null, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
         }
         return lastResult;
     }

@@ -31,8 +31,8 @@ final class PendingEntry implements Closure {
     /**
      * Creates an unsettled entry.
      *
-     * @param refusalExecutor runs this closure if the engine refuses the entry
-     * @param onSettled called once, after the verdicts
+     * @param refusalExecutor calls {@link #run} if the engine refuses the entry
+     * @param onSettled called once, after all verdicts have been delivered
      */
     PendingEntry(
             long term,

@@ -42,7 +42,7 @@ final class Proposal {
         return bytes;
     }
 
-    Consumer<Verdict> verdict() {
+    Consumer<Verdict> onVerdict() {
         return onVerdict;
     }
 

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
  * <p>There is no dedicated appender thread, because waking it would delay every response. A thread
  * that proposes a command, or learns that an entry is settled (each of its commands has a {@link
  * Verdict}), appends what is due according to the {@link EntryPacing}. Only one thread appends at a
- * time; the others leave their commands to it and do not wait. The number of entries in flight is
+ * time; the others leave their commands to that thread and do not wait. The number of entries in flight is
  * limited, so commands accumulate while the log is busy, and are appended singly while it is idle.
  *
  * <p>The number of outstanding commands is limited here, below the limits of the engine, which
@@ -42,7 +42,7 @@ final class Proposer {
     private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
 
     /**
-     * How far the leader's own commands may exceed {@link #maxOutstanding}: if clients crowded them
+     * How far the leader's own commands, such as expiries, may exceed {@link #maxOutstanding}: if clients crowded them
      * out, nothing would expire. The leader has at most 512 commands of each of four kinds in
      * flight, and a few others.
      */
@@ -51,7 +51,7 @@ final class Proposer {
     static final int MAX_ENTRY_BYTES = 64 * 1024;
 
     private final EntryLog log;
-    private final Predicate<Command> onlyQueues;
+    private final Predicate<Command> wouldOnlyQueue;
     private final ExecutorService refusalExecutor;
 
     /** The maximum number of commands awaiting a verdict; further client commands are refused. */
@@ -74,7 +74,7 @@ final class Proposer {
      * Calls of {@link #appendOffered} that no thread has served yet. The thread that raises this
      * count to 1 appends on behalf of all callers.
      */
-    private final AtomicInteger unservedCalls = new AtomicInteger();
+    private final AtomicInteger pendingAppendCalls = new AtomicInteger();
 
     /** The term in which this node leads, or 0. */
     private volatile long leaderTerm;
@@ -84,11 +84,10 @@ final class Proposer {
 
     private volatile boolean isStarted;
     private volatile boolean isClosed;
-    private volatile boolean isEnded;
+    private volatile boolean hasStoppedAppending;
 
     /**
-     * Fires when a batch that the pacing has delayed becomes due. Polling every 2 ms instead would
-     * delay entries by as much.
+     * Fires when a batch that the pacing has delayed becomes due. Polling every 2 ms instead would delay entries by up to 2 ms.
      */
     private final Alarm alarm = new Alarm(this::appendOffered, "raft-proposer");
 
@@ -104,16 +103,16 @@ final class Proposer {
     /**
      * Creates a proposer that is not yet started.
      *
-     * @param onlyQueues returns whether a command would only join a queue if it were applied now
+     * @param wouldOnlyQueue returns whether a command would only join a lock's queue if it were applied now
      * @param refusalExecutor delivers the verdicts of commands that were not appended
      */
     Proposer(
             EntryLog log,
-            Predicate<Command> onlyQueues,
+            Predicate<Command> wouldOnlyQueue,
             ExecutorService refusalExecutor,
             Tuning tuning) {
         this.log = log;
-        this.onlyQueues = onlyQueues;
+        this.wouldOnlyQueue = wouldOnlyQueue;
         this.refusalExecutor = refusalExecutor;
         maxOutstanding = tuning.outstandingCommands();
         pacing = new EntryPacing(tuning.entriesInFlight());
@@ -187,8 +186,9 @@ final class Proposer {
 
     void leaderStarted(long term) {
         leaderTerm = term;
-        // The engine reports every entry that it loses. If it ever missed one, that entry would
-        // stay in flight forever. But no entry of an earlier term can be applied from now on.
+        // A safety net: the engine should report every entry that it drops, but an unreported entry
+        // would stay in flight forever. No entry of an earlier term can be applied from now on, so
+        // any that remain can be settled.
         settleAll(term, "a later term has begun");
     }
 
@@ -212,10 +212,10 @@ final class Proposer {
     }
 
     /** Appends nothing from now on, and refuses the commands that still wait. */
-    void end() {
+    void stopAppending() {
         close();
-        isEnded = true;
-        alarm.end();
+        hasStoppedAppending = true;
+        alarm.stop();
         appendOffered();
     }
 
@@ -239,19 +239,19 @@ final class Proposer {
      * from any thread.
      */
     void appendOffered() {
-        if (unservedCalls.getAndIncrement() > 0) {
+        if (pendingAppendCalls.getAndIncrement() > 0) {
             return;
         }
         int claimedCalls = 1;
         try {
             while (claimedCalls > 0) {
                 appendDue();
-                claimedCalls = unservedCalls.addAndGet(-claimedCalls);
+                claimedCalls = pendingAppendCalls.addAndGet(-claimedCalls);
             }
         } catch (Throwable failure) {
-            // Otherwise no thread would ever append again. The alarm serves the calls left to this
-            // thread.
-            unservedCalls.set(0);
+            // Reset the count, or no thread would ever append again. The alarm takes over the work
+            // that other callers left to this thread.
+            pendingAppendCalls.set(0);
             alarm.set(System.nanoTime());
             throw failure;
         }
@@ -270,7 +270,7 @@ final class Proposer {
             }
             append(batchFrom(first));
         }
-        if (isEnded) {
+        if (hasStoppedAppending) {
             for (Proposal leftover = take(); leftover != null; leftover = take()) {
                 settleUnappended(leftover);
             }
@@ -279,22 +279,22 @@ final class Proposer {
 
     private boolean isDue() {
         int count = waitingCount.get();
-        if (!isStarted || isEnded || count == 0) {
+        if (!isStarted || hasStoppedAppending || count == 0) {
             return false;
         }
         int inFlight = entriesInFlight.get();
         long now = System.nanoTime();
-        if (pacing.isDue(count, inFlight, now, this::isUrgent)) {
+        if (pacing.isDue(count, inFlight, now, this::hasUrgentCommand)) {
             return true;
         }
         pacing.deadlineNanos(count, inFlight).ifPresent(alarm::set);
         return false;
     }
 
-    private boolean isUrgent() {
+    private boolean hasUrgentCommand() {
         Proposal firstProposal = carryOver;
-        return (firstProposal != null && !onlyQueues.test(firstProposal.command()))
-                || waitingProposals.stream().anyMatch(each -> !onlyQueues.test(each.command()));
+        return (firstProposal != null && !wouldOnlyQueue.test(firstProposal.command()))
+                || waitingProposals.stream().anyMatch(each -> !wouldOnlyQueue.test(each.command()));
     }
 
     private @Nullable Proposal take() {
@@ -305,7 +305,7 @@ final class Proposer {
 
     private void settleUnappended(Proposal proposal) {
         outstanding.decrementAndGet();
-        refuse(proposal.verdict(), new Verdict.NotLeader());
+        refuse(proposal.onVerdict(), new Verdict.NotLeader());
     }
 
     /** Takes as many waiting commands as fit into one entry and have the same term. */
@@ -328,7 +328,7 @@ final class Proposer {
 
     private void append(List<Proposal> batch) {
         long term = batch.get(0).term();
-        Entry entry = new Entry(stamp(term), batch.stream().map(Proposal::command).toList());
+        Entry entry = new Entry(nextTimestamp(term), batch.stream().map(Proposal::command).toList());
         PendingEntry pending =
                 new PendingEntry(term, entry, batch, refusalExecutor, this::onSettled);
         inFlight.add(pending);
@@ -350,7 +350,7 @@ final class Proposer {
     }
 
     /** Returns the time of the cluster clock, which never goes back within a term. */
-    private long stamp(long term) {
+    private long nextTimestamp(long term) {
         if (term != stampTerm) {
             stampTerm = term;
             lastStampMillis = 0;

@@ -78,7 +78,7 @@ public final class RaftGroup implements ReplicatedLog {
     private final ExecutorService callbacks;
     private final ExecutorService rpcExecutor = Engine.rpc();
     private final ExecutorService snapshotWriter;
-    private final DiskWatch.FreeSpace space;
+    private final DiskWatch.FreeSpace freeSpace;
     private final Proposer proposer;
     private final GroupLeadership leadership;
     private final GroupProgress progress;
@@ -110,25 +110,25 @@ public final class RaftGroup implements ReplicatedLog {
      * Creates a group with injected dependencies, for tests.
      *
      * @param snapshotWriter writes the snapshots
-     * @param space returns the free space of the node's disk
+     * @param freeSpace returns the free space of the node's disk
      * @param newestFormat the newest format of entries and snapshots that the node reads
      */
     RaftGroup(
             GroupSettings settings,
             FatalHandler fatalHandler,
             ExecutorService snapshotWriter,
-            DiskWatch.FreeSpace space,
+            DiskWatch.FreeSpace freeSpace,
             int newestFormat) {
         this.settings = settings;
         this.newestFormat = newestFormat;
         formats = new PeerFormats(newestFormat);
         this.snapshotWriter = snapshotWriter;
-        this.space = space;
+        this.freeSpace = freeSpace;
         failures = new Failures(fatalHandler);
         members = new GroupMembers(settings, fatalHandler);
-        state = new ReplicatedState(members::changed);
+        state = new ReplicatedState(members::onMembershipChanged);
         callbacks = Engine.callbacks(settings.cluster());
-        proposer = new Proposer(this::append, this::onlyQueues, callbacks, settings.tuning());
+        proposer = new Proposer(this::append, this::wouldOnlyQueue, callbacks, settings.tuning());
         leadership = new GroupLeadership(settings, proposer, () -> node, members::idAt, callbacks);
         progress =
                 new GroupProgress(
@@ -138,20 +138,20 @@ public final class RaftGroup implements ReplicatedLog {
     // -- start
 
     /**
-     * Sets the floor above which tokens are raised during the restore grace period. Must be called
+     * Makes a restored cluster raise its fencing tokens above {@code floor} during the restore grace period. Must be called
      * before {@link #start}.
      */
     public void liftTokensAbove(LongSupplier floor) {
         tokenFloor = floor;
     }
 
-    /** Sets the observer of hold events. Must be called before {@link #start}. */
+    /** Sets the observer of changes to lock holds. Must be called before {@link #start}. */
     public void observeHolds(HoldObserver observer) {
         state.observeHolds(observer);
     }
 
     /**
-     * Registers the resources outside the engine that a leader needs to grant locks. Must be called
+     * Extends the health checks to the threads and the memory that a leader needs to serve clients. Must be called
      * before {@link #start}.
      *
      * @param threads the serving threads to watch for stalls
@@ -185,16 +185,17 @@ public final class RaftGroup implements ReplicatedLog {
                             joining.registry(),
                             settings.network().security(),
                             settings.network().faults());
-            members.watch(joining.registry(), transport.pings());
+            members.watchPeers(joining.registry(), transport.pings());
             members.setGraceKeeper(
                     new GraceKeeper(joining.registry(), this, tokenFloor, callbacks));
+            // Ask the peers whether a restored cluster has replaced this one.
             joining.lookForSuccessor();
             // Bind the port first: if it is in use, nothing has been written yet.
-            NettyRpcServer rpcServer = RaftListener.open(settings, transport, rpcExecutor);
+            NettyRpcServer rpcServer = RaftPort.open(settings, transport, rpcExecutor);
             server = rpcServer;
             DataDirectory directory = members.join(joining, rpcServer, () -> isStopped);
-            RollbackMark mark = new RollbackMark(directory, settings.nodeId());
-            mark.requireAbsent();
+            RollbackMark rollbackMark = new RollbackMark(directory, settings.nodeId());
+            rollbackMark.requireAbsent();
             proposer.start(stampMillis);
             Node newNode = NodeInternals.create(settings.cluster(), joining.self());
             node = newNode;
@@ -214,11 +215,13 @@ public final class RaftGroup implements ReplicatedLog {
                             .map(PeerId::toString)
                             .collect(Collectors.toSet());
             joining.checkMembers(voters);
+            // Until the cluster id is known, accept only voters. An empty set lifts this
+            // restriction.
             rpcServer.acceptOnly(() -> joining.registry().knowsCluster() ? Set.of() : voters);
             leaderWatch = new LeaderWatch(newNode, rpcServer, transport);
             EnginePositions log = new EnginePositions(newNode, storage);
             rpcServer.checkLogWith(
-                    new RollbackGuard(joining.self(), log, mark, failures)::isLogIntact);
+                    new RollbackGuard(joining.self(), log, rollbackMark, failures)::isLogIntact);
             progress.start(newNode, log, transport, failures);
             rpcServer.init(null);
             watchDisk();
@@ -265,7 +268,7 @@ public final class RaftGroup implements ReplicatedLog {
         DiskWatch watch =
                 new DiskWatch(
                         settings.storage().directory(),
-                        space,
+                        freeSpace,
                         settings.storage().lowBytes(),
                         this::isLeading,
                         () -> transferLeadership(Polling.deadlineIn(LeadershipTransfer.TIMEOUT)));
@@ -313,7 +316,7 @@ public final class RaftGroup implements ReplicatedLog {
         closeDiskWatch();
         progress.close();
         members.stopChanges();
-        proposer.end();
+        proposer.stopAppending();
         LeaderWatch watch = leaderWatch;
         if (watch != null) {
             watch.close();
@@ -342,15 +345,16 @@ public final class RaftGroup implements ReplicatedLog {
     private void append(long term, byte[] entry, PendingEntry pending) {
         Task task = new Task(ByteBuffer.wrap(entry), pending);
         task.setExpectedTerm(term);
+        // Process the task on this thread if the engine's queue is idle, which saves a wake-up.
         InPlace.run(() -> runningNode().apply(task));
     }
 
-    private boolean onlyQueues(Command command) {
+    private boolean wouldOnlyQueue(Command command) {
         return command.request() instanceof Request.Acquire acquire
                 && state.read(machine -> machine.wouldQueue(acquire));
     }
 
-    /** Appends these bytes, for tests that need entries which no version writes. */
+    /** Appends arbitrary bytes as an entry, for tests that need an entry that no release would write. */
     void appendRaw(byte[] bytes) {
         runningNode().apply(new Task(ByteBuffer.wrap(bytes), null));
     }
@@ -428,7 +432,7 @@ public final class RaftGroup implements ReplicatedLog {
 
     /** Returns the newest membership that this node knows. */
     public Membership membership() {
-        return members.newest(state.membership());
+        return members.appliedOrSaved(state.membership());
     }
 
     /** Returns the cluster id and which members this node reaches. Never waits for a peer. */
@@ -493,8 +497,7 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     /**
-     * Takes a snapshot now, unless the engine has applied nothing since the last one, not counting
-     * the batch that is being applied. The callback runs on an engine thread.
+     * Takes a snapshot now, unless the engine has applied nothing since the last snapshot. A batch that is still being applied does not count. The callback runs on an engine thread.
      */
     void takeSnapshot(Consumer<Boolean> onDone) {
         Node currentNode = node;

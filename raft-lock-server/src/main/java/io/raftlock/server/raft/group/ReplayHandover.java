@@ -7,11 +7,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Hands over leadership if this node wins an election while far behind in applying its log, as
- * after a restart. It could serve only after the replay, which may outlast the clients' sessions.
+ * after a restart. The node could serve clients only after replaying the log, which may outlast the clients' sessions.
  * Owned by the thread of its scheduler.
  *
  * <p>Staying out of the election would not work: the node may have the longest log, and so be the
- * only one that can win. It leads until a majority has that log.
+ * only one that can win. The node therefore leads until it has replicated that log to a majority.
  */
 final class ReplayHandover {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayHandover.class);
@@ -30,7 +30,7 @@ final class ReplayHandover {
 
     private final EngineElections engine;
     private final EarlyElection.Scheduler scheduler;
-    private boolean hasFollowed;
+    private boolean hasFollowedLeader;
     private long checkedTerm;
     private long holdOffUntilMillis;
 
@@ -45,13 +45,13 @@ final class ReplayHandover {
      * may have started together, and be equally far behind.
      */
     void onFollowingLeader() {
-        hasFollowed = true;
+        hasFollowedLeader = true;
     }
 
     /** Called when this node wins an election, possibly more than once per term. */
-    void elected() {
+    void onElected() {
         long term = engine.term();
-        if (hasFollowed && term != checkedTerm && scheduler.nowMillis() >= holdOffUntilMillis) {
+        if (hasFollowedLeader && term != checkedTerm && scheduler.nowMillis() >= holdOffUntilMillis) {
             checkedTerm = term;
             scheduler.schedule(() -> check(term, 1), CHECK_MILLIS);
         }

@@ -21,7 +21,7 @@ import java.util.function.Function;
  */
 final class ReplicatedState {
     private final ReentrantLock lock = new ReentrantLock();
-    private final Consumer<Membership> membershipChanged;
+    private final Consumer<Membership> onMembershipChanged;
     private LockStateMachine machine = new LockStateMachine();
     private HoldObserver observer = HoldObserver.NONE;
 
@@ -34,13 +34,13 @@ final class ReplicatedState {
     /**
      * Creates an empty state.
      *
-     * @param membershipChanged called on the apply thread with each new membership; must not block
+     * @param onMembershipChanged called on the apply thread with each new membership; must not block
      */
-    ReplicatedState(Consumer<Membership> membershipChanged) {
-        this.membershipChanged = membershipChanged;
+    ReplicatedState(Consumer<Membership> onMembershipChanged) {
+        this.onMembershipChanged = onMembershipChanged;
     }
 
-    /** Must be called before the apply thread starts. */
+    /** Sets the observer of changes to lock holds. Must be called before the apply thread starts. */
     void observeHolds(HoldObserver newObserver) {
         observer = newObserver;
         machine.reports().sendTo(newObserver);
@@ -78,7 +78,7 @@ final class ReplicatedState {
         footprintBytes = machine.footprintBytes();
         if (machine.membership().version() != membership.version()) {
             membership = machine.membership();
-            membershipChanged.accept(membership);
+            onMembershipChanged.accept(membership);
         }
     }
 
@@ -101,6 +101,7 @@ final class ReplicatedState {
         return membership;
     }
 
+/** Returns the time left in the restore grace period. */
     long graceLeftMillis() {
         return graceLeftMillis;
     }

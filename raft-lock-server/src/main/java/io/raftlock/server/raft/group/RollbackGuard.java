@@ -11,7 +11,7 @@ import io.raftlock.server.raft.transport.Replication;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Stops this node if its log is shorter than what it has acknowledged to the leader. Its vote could
+ * Stops this node if its log is shorter than what it has acknowledged to the leader, as after a disk rollback. The node's vote could
  * otherwise elect a leader that lacks committed entries. Thread-safe.
  */
 final class RollbackGuard {
@@ -28,6 +28,7 @@ final class RollbackGuard {
         this.failures = failures;
     }
 
+/** Returns whether the log still has every entry that this node has acknowledged, according to the leader's request. If not, stops the node. */
     boolean isLogIntact(AppendEntriesRequest request) {
         long acknowledgedIndex = Replication.acknowledgedIndex(request);
         // Read the index before the term: a newer leader raises the term first, and may then

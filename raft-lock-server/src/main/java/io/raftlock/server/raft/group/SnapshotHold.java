@@ -3,15 +3,15 @@ package io.raftlock.server.raft.group;
 import java.time.Duration;
 
 /**
- * Postpones snapshots while a follower catches up. A snapshot truncates the log that the follower
+ * Puts snapshots on hold while a follower catches up. A snapshot truncates the log that the follower
  * needs next, so on a slow link the follower would receive one snapshot after another. Owned by one
  * thread.
  */
 final class SnapshotHold {
     /** Bounds the growth of the log for a follower that never catches up. */
-    static final Duration LONGEST = Duration.ofMinutes(15);
+    static final Duration MAX_POSTPONEMENT = Duration.ofMinutes(15);
 
-    /** Bridges the moment between the end of a snapshot transfer and the first entries after it. */
+    /** How long the hold lasts after a follower was last seen catching up. Covers the gap between the end of a snapshot transfer and the first entries sent after it. */
     private static final Duration LINGER = Duration.ofSeconds(2);
 
     private boolean isHoldNeeded;
@@ -24,7 +24,7 @@ final class SnapshotHold {
      *
      * @param snapshotIndex the last index of the current snapshot
      */
-    boolean holds(boolean isCatchingUp, long snapshotIndex, long nowNanos) {
+    boolean shouldPostpone(boolean isCatchingUp, long snapshotIndex, long nowNanos) {
         if (!isHoldNeeded || snapshotIndex != heldSnapshotIndex) {
             holdStartNanos = nowNanos;
             heldSnapshotIndex = snapshotIndex;
@@ -34,6 +34,6 @@ final class SnapshotHold {
         }
         isHoldNeeded =
                 isCatchingUp || (isHoldNeeded && nowNanos - lastCatchUpNanos < LINGER.toNanos());
-        return isHoldNeeded && nowNanos - holdStartNanos < LONGEST.toNanos();
+        return isHoldNeeded && nowNanos - holdStartNanos < MAX_POSTPONEMENT.toNanos();
     }
 }

@@ -27,7 +27,7 @@ class AlarmTest {
             assertThat(when - at).isNotNegative();
         }
         assertThat(rung.poll(3 * SOON, TimeUnit.NANOSECONDS)).isNull();
-        alarm.end();
+        alarm.stop();
     }
 
     @Test
@@ -35,7 +35,7 @@ class AlarmTest {
         alarm.start();
         alarm.set(System.nanoTime() - SOON);
         assertThat(rung.poll(Patience.SECONDS, TimeUnit.SECONDS)).isNotNull();
-        alarm.end();
+        alarm.stop();
     }
 
     @Test
@@ -45,14 +45,14 @@ class AlarmTest {
         alarm.set(first);
         alarm.set(first + Duration.ofHours(1).toNanos());
         assertThat(rung.poll(Patience.SECONDS, TimeUnit.SECONDS)).isNotNull();
-        alarm.end();
+        alarm.stop();
     }
 
     @Test
     void doesNotRunTheTaskAfterItsEnd() throws Exception {
         alarm.start();
         alarm.set(System.nanoTime() + SOON);
-        alarm.end();
+        alarm.stop();
         rung.clear();
         alarm.set(System.nanoTime());
         assertThat(rung.poll(3 * SOON, TimeUnit.NANOSECONDS)).isNull();

@@ -25,7 +25,7 @@ class EarlyElectionTest {
 
     @Test
     void theFirstSurvivorAsksAtOnceAndAgainUntilTheElectionTimeout() {
-        at(FIRST).crashed(LEADER);
+        at(FIRST).onSuspectedCrash(LEADER);
         clock.advance(60_000);
 
         assertThat(engine.preVotes).containsExactly(0L, 20L, 50L, 95L, 162L, 262L, 412L, 637L);
@@ -33,7 +33,7 @@ class EarlyElectionTest {
 
     @Test
     void theSecondSurvivorGrantsAtOnceAndAsksLater() {
-        at(SECOND).crashed(LEADER);
+        at(SECOND).onSuspectedCrash(LEADER);
         assertThat(engine.hasLeader).isFalse();
 
         clock.advance(EarlyElection.STAGGER_MILLIS);
@@ -42,7 +42,7 @@ class EarlyElectionTest {
 
     @Test
     void aNodeThatIsNoVoterOnlyGrants() {
-        at(new PeerId("10.0.0.4", 1)).crashed(LEADER);
+        at(new PeerId("10.0.0.4", 1)).onSuspectedCrash(LEADER);
         clock.advance(TIMEOUT_MILLIS);
 
         assertThat(engine.hasLeader).isFalse();
@@ -51,7 +51,7 @@ class EarlyElectionTest {
 
     @Test
     void theEndOfANodeThatNoLongerLeadsStartsNothing() {
-        at(FIRST).crashed(SECOND);
+        at(FIRST).onSuspectedCrash(SECOND);
         clock.advance(TIMEOUT_MILLIS);
 
         assertThat(engine.hasLeader).isTrue();
@@ -60,11 +60,11 @@ class EarlyElectionTest {
 
     @Test
     void aVoteIsLeftAloneUntilItCountsAsSplit() {
-        at(FIRST).crashed(LEADER);
+        at(FIRST).onSuspectedCrash(LEADER);
         clock.advance(1);
         engine.term++;
 
-        clock.advance(EarlyElection.VOTE_MILLIS);
+        clock.advance(EarlyElection.VOTE_TIMEOUT_MILLIS);
         assertThat(engine.preVotes).hasSize(1);
         assertThat(engine.abandonedVotes).isZero();
 
@@ -74,7 +74,7 @@ class EarlyElectionTest {
 
     @Test
     void aVoteWithAWinnerIsNotAbandoned() {
-        at(FIRST).crashed(LEADER);
+        at(FIRST).onSuspectedCrash(LEADER);
         engine.term++;
         clock.advance(1);
         engine.hasLeader = true;
@@ -85,14 +85,14 @@ class EarlyElectionTest {
 
     @Test
     void aSuccessorThatIsDeposedWithoutAWinnerIsReplacedToo() {
-        new EarlyElection(FIRST, engine, 10 * TIMEOUT_MILLIS, clock).crashed(LEADER);
+        new EarlyElection(FIRST, engine, 10 * TIMEOUT_MILLIS, clock).onSuspectedCrash(LEADER);
         engine.term++;
         engine.hasLeader = true;
         clock.advance(1);
 
         engine.term++;
         engine.hasLeader = false;
-        clock.advance(10 * EarlyElection.VOTE_MILLIS);
+        clock.advance(10 * EarlyElection.VOTE_TIMEOUT_MILLIS);
 
         assertThat(engine.abandonedVotes).isOne();
     }
@@ -100,12 +100,12 @@ class EarlyElectionTest {
     @Test
     void anAlarmThatTheLeadersLastRequestCancelledCanBeRaisedAgain() {
         EarlyElection election = at(FIRST);
-        election.crashed(LEADER);
+        election.onSuspectedCrash(LEADER);
         engine.hasLeader = true;
         clock.advance(1);
         assertThat(engine.preVotes).isEmpty();
 
-        election.crashed(LEADER);
+        election.onSuspectedCrash(LEADER);
         clock.advance(1);
         assertThat(engine.preVotes).hasSize(1);
     }
@@ -113,16 +113,16 @@ class EarlyElectionTest {
     @Test
     void afterSeveralFalseAlarmsFurtherOnesAreIgnoredForAWhile() {
         EarlyElection election = at(FIRST);
-        for (int alarm = 0; alarm < EarlyElection.MAX_ALARMS; alarm++) {
-            election.crashed(LEADER);
+        for (int alarm = 0; alarm < EarlyElection.MAX_CRASH_REPORTS; alarm++) {
+            election.onSuspectedCrash(LEADER);
             engine.hasLeader = true;
         }
 
-        election.crashed(LEADER);
+        election.onSuspectedCrash(LEADER);
         clock.advance(EarlyElection.HOLD_OFF_MILLIS);
         assertThat(engine.hasLeader).isTrue();
 
-        election.crashed(LEADER);
+        election.onSuspectedCrash(LEADER);
         assertThat(engine.hasLeader).isFalse();
     }
 

@@ -62,7 +62,7 @@ class ProposerTest {
 
     @AfterEach
     void stop() {
-        proposer.end();
+        proposer.stopAppending();
         refusals.shutdown();
     }
 
@@ -397,7 +397,7 @@ class ProposerTest {
         Verdicts lateOnes = new Verdicts();
         proposer.propose(numbered(5), lateOnes.next());
         assertThat(proposer.drain(Polling.deadlineIn(Duration.ofMillis(20)))).isFalse();
-        proposer.end();
+        proposer.stopAppending();
         proposer.abandon();
         appendedOnes.awaitAll();
         waitingOnes.awaitAll();
@@ -458,7 +458,7 @@ class ProposerTest {
             thread.start();
         }
         callers.get(0).join();
-        proposer.end();
+        proposer.stopAppending();
         for (Thread caller : callers) {
             caller.join();
         }

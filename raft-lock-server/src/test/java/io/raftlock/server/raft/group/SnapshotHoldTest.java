@@ -13,17 +13,17 @@ class SnapshotHoldTest {
 
     @Test
     void snapshotsWaitUntilShortlyAfterTheFollowerHasCaughtUp() {
-        assertThat(hold.holds(false, 7, 0)).isFalse();
-        assertThat(hold.holds(true, 7, 60 * SECOND)).isTrue();
-        assertThat(hold.holds(false, 7, 61 * SECOND)).isTrue();
-        assertThat(hold.holds(false, 7, 63 * SECOND)).isFalse();
+        assertThat(hold.shouldPostpone(false, 7, 0)).isFalse();
+        assertThat(hold.shouldPostpone(true, 7, 60 * SECOND)).isTrue();
+        assertThat(hold.shouldPostpone(false, 7, 61 * SECOND)).isTrue();
+        assertThat(hold.shouldPostpone(false, 7, 63 * SECOND)).isFalse();
     }
 
     @Test
     void aFollowerThatNeverCatchesUpOnlyDelaysEachSnapshot() {
-        long longest = SnapshotHold.LONGEST.toNanos();
-        assertThat(hold.holds(true, 7, 0)).isTrue();
-        assertThat(hold.holds(true, 7, longest)).isFalse();
-        assertThat(hold.holds(true, 8, longest + SECOND)).isTrue();
+        long longest = SnapshotHold.MAX_POSTPONEMENT.toNanos();
+        assertThat(hold.shouldPostpone(true, 7, 0)).isTrue();
+        assertThat(hold.shouldPostpone(true, 7, longest)).isFalse();
+        assertThat(hold.shouldPostpone(true, 8, longest + SECOND)).isTrue();
     }
 }

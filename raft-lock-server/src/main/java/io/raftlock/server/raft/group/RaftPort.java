@@ -13,8 +13,8 @@ import java.net.BindException;
 import java.util.concurrent.Executor;
 
 /** Opens the port on which a node listens to its peers. */
-final class RaftListener {
-    private RaftListener() {}
+final class RaftPort {
+    private RaftPort() {}
 
     /** Binds the port; the server does not serve requests yet. */
     static NettyRpcServer open(
