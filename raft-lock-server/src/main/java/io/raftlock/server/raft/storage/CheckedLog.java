@@ -34,7 +34,7 @@ public final class CheckedLog implements LogStorage {
     private final Path directory;
     private final Failures failures;
     private final Histogram syncDurations;
-    private final WalRoom room;
+    private final WalRoom walPreallocator;
     private final RecentEntries recentEntries = new RecentEntries();
 
     // Set when it is opened.
@@ -44,7 +44,7 @@ public final class CheckedLog implements LogStorage {
     private String group = "";
 
     /** The index passed to the last {@link #truncatePrefix} call, which the next call applies. */
-    private long deferredFirstKept;
+    private long deferredTruncationIndex;
 
     private volatile long syncedIndex;
 
@@ -53,7 +53,7 @@ public final class CheckedLog implements LogStorage {
         this.syncDurations = syncDurations;
         this.directory = directory;
         this.failures = failures;
-        this.room = new WalRoom(directory);
+        this.walPreallocator = new WalRoom(directory);
     }
 
     /**
@@ -75,9 +75,9 @@ public final class CheckedLog implements LogStorage {
             // Checked first, as RocksDB writes to a log while it opens it, even to a damaged one.
             WalCheck.Result walCheck = WalCheck.check(directory);
             if (walCheck.damage().isPresent()) {
-                return refuse(damageMessage("(" + walCheck.damage().get() + ")"));
+                return failInit(damageMessage("(" + walCheck.damage().get() + ")"));
             }
-            walCheck.truncateTorn();
+            walCheck.truncateTornWrites();
             RocksLog rocksLog = RocksLog.open(directory);
             log = rocksLog;
             dropPlaceholder(rocksLog);
@@ -87,7 +87,7 @@ public final class CheckedLog implements LogStorage {
             return true;
         } catch (IOException | RocksDBException failure) {
             shutdown();
-            return refuse(
+            return failInit(
                     DiskFault.of(directory, failure) == null
                             ? damageMessage("(" + failure.getMessage() + ")")
                             : "the log in %s cannot be opened %s"
@@ -127,7 +127,7 @@ public final class CheckedLog implements LogStorage {
         if (openLog != null) {
             openLog.close();
         }
-        room.close();
+        walPreallocator.close();
     }
 
     // -- read
@@ -189,9 +189,9 @@ public final class CheckedLog implements LogStorage {
         boolean isWritten = tryWrite(() -> append(entries));
         if (isWritten) {
             syncedIndex = entries.get(entries.size() - 1).getId().getIndex();
-            recentEntries.written(entries);
+            recentEntries.addAll(entries);
         }
-        room.replenish();
+        walPreallocator.replenish();
         return isWritten ? entries.size() : 0;
     }
 
@@ -203,7 +203,7 @@ public final class CheckedLog implements LogStorage {
                         entry.getId().getIndex(),
                         content,
                         entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION);
-                room.count(content.length);
+                walPreallocator.countEntry(content.length);
             }
             long startNanos = System.nanoTime();
             log().write(batch);
@@ -213,17 +213,16 @@ public final class CheckedLog implements LogStorage {
 
     /**
      * Truncates the log at the index requested by the previous call. The engine may truncate
-     * entries that the replicator of a slow follower is about to read, and stops the node if those
-     * are gone. By the next call, one snapshot later, they have been read.
+     * entries that the replicator of a slow follower is about to read, and stops the node if that read fails. Deferring the truncation by one snapshot gives the replicator time to read them.
      *
-     * <p>If the log ends before {@code firstKept}, it is truncated at once, as it would have a gap.
+     * <p>If the log ends before {@code firstKept}, it is truncated at once, as the next append would otherwise leave a gap.
      * No replicator reads such a log: only a follower's log can end before its snapshot.
      */
     @Override
     public boolean truncatePrefix(long firstKept) {
         boolean leavesGap = firstKept > getLastLogIndex() + 1;
-        long truncationIndex = leavesGap ? firstKept : deferredFirstKept;
-        deferredFirstKept = firstKept;
+        long truncationIndex = leavesGap ? firstKept : deferredTruncationIndex;
+        deferredTruncationIndex = firstKept;
         if (leavesGap) {
             syncedIndex = firstKept - 1;
         }
@@ -254,7 +253,7 @@ public final class CheckedLog implements LogStorage {
     @Override
     public boolean reset(long nextIndex) {
         recentEntries.clear();
-        deferredFirstKept = 0;
+        deferredTruncationIndex = 0;
         syncedIndex = nextIndex - 1;
         return tryWrite(() -> log().restartAt(nextIndex));
     }
@@ -299,7 +298,7 @@ public final class CheckedLog implements LogStorage {
                 .formatted(directory, details, DataDirectory.REBUILD);
     }
 
-    private boolean refuse(String what) {
+    private boolean failInit(String what) {
         failures.report(what, new IllegalStateException(what));
         return false;
     }

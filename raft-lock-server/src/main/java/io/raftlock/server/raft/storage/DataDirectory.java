@@ -40,7 +40,7 @@ public final class DataDirectory implements AutoCloseable {
     static final String HISTORY = "history";
 
     /** The subdirectories for the log, the vote and the snapshots. */
-    static final List<String> PARTS = List.of("log", "meta", "snapshot");
+    static final List<String> RAFT_SUBDIRECTORIES = List.of("log", "meta", "snapshot");
 
     private final Path root;
     private final FileChannel lock;
@@ -63,7 +63,7 @@ public final class DataDirectory implements AutoCloseable {
             throws NodeStartException {
         Path file = root.resolve(MEMBERSHIP);
         try {
-            checkOwner(root, new Identity(cluster, nodeId));
+            checkIdentity(root, new Identity(cluster, nodeId));
             return Files.exists(file)
                     ? Optional.of(parser.apply(Files.readString(file)))
                     : Optional.empty();
@@ -80,11 +80,11 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Whether the node that uses {@code root} may have voted. */
     public static boolean hasVoted(Path root) {
-        return PARTS.stream().anyMatch(part -> !isMissingOrEmpty(root.resolve(part)));
+        return RAFT_SUBDIRECTORIES.stream().anyMatch(subdirectory -> !isMissingOrEmpty(root.resolve(subdirectory)));
     }
 
-    private static boolean isMissingOrEmpty(Path part) {
-        String[] fileNames = part.toFile().list();
+    private static boolean isMissingOrEmpty(Path subdirectory) {
+        String[] fileNames = subdirectory.toFile().list();
         return fileNames == null || Stream.of(fileNames).allMatch(DataFiles::isIgnored);
     }
 
@@ -93,8 +93,8 @@ public final class DataDirectory implements AutoCloseable {
             throws NodeStartException {
         Identity ownIdentity = new Identity(cluster, nodeId);
         try {
-            checkOwner(root, ownIdentity);
-            FileOwner user = FileOwner.ofData(root);
+            checkIdentity(root, ownIdentity);
+            FileOwner user = FileOwner.ofDataDirectory(root);
             PrivateDirectory.create(root, user);
             FileChannel lock = lock(root);
             try {
@@ -150,6 +150,7 @@ public final class DataDirectory implements AutoCloseable {
         return root.resolve("log");
     }
 
+/** Returns the directory for Raft's metadata: the term and the vote. */
     public Path meta() {
         return root.resolve("meta");
     }
@@ -180,14 +181,14 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void checkOwner(Path root, Identity ownIdentity)
+    private static void checkIdentity(Path root, Identity ownIdentity)
             throws IOException, NodeStartException {
         if (!Files.exists(root)) {
             return;
         }
         Identity owner = Identity.read(root);
         if (owner == null) {
-            OfflineDirectory.requireNoneInterrupted(root);
+            OfflineDirectory.requireNoInterruptedReplacement(root);
             requireEmpty(root);
         } else {
             owner.requireSame(ownIdentity, root);
@@ -196,8 +197,8 @@ public final class DataDirectory implements AutoCloseable {
 
     private static void requireEmpty(Path root) throws IOException, NodeStartException {
         try (Stream<Path> files = Files.list(root)) {
-            // An interrupted first start leaves a lock file and empty parts.
-            if (files.anyMatch(file -> !isLeftOver(file))) {
+            // An interrupted first start leaves a lock file and empty subdirectories.
+            if (files.anyMatch(file -> !isAllowedInNewDirectory(file))) {
                 throw new NodeStartException(
                         ("data directory %s holds files but no \"%s\" file, so it does not belong"
                                         + " to raft-lock: use an empty or new directory")
@@ -206,9 +207,9 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static boolean isLeftOver(Path file) {
+    private static boolean isAllowedInNewDirectory(Path file) {
         String name = String.valueOf(file.getFileName());
-        if (PARTS.contains(name)) {
+        if (RAFT_SUBDIRECTORIES.contains(name)) {
             return Files.isDirectory(file) && Files.isReadable(file) && isMissingOrEmpty(file);
         }
         return name.equals(LOCK)
@@ -219,7 +220,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * Whether the directory looks like a lock history. An unrelated directory with the same name
-     * must not be mistaken for a damaged one.
+     * must not be mistaken for a damaged history.
      */
     private static boolean isHistory(Path directory) {
         return Files.isDirectory(directory)
@@ -251,20 +252,20 @@ public final class DataDirectory implements AutoCloseable {
 
     private static void prepare(Path root, Identity ownIdentity)
             throws IOException, NodeStartException {
-        checkOwner(root, ownIdentity);
+        checkIdentity(root, ownIdentity);
         if (Identity.read(root) == null) {
-            for (String part : PARTS) {
-                Files.createDirectories(root.resolve(part));
+            for (String subdirectory : RAFT_SUBDIRECTORIES) {
+                Files.createDirectories(root.resolve(subdirectory));
             }
             ownIdentity.write(root);
         }
-        for (String part : PARTS) {
-            if (!Files.isDirectory(root.resolve(part))) {
+        for (String subdirectory : RAFT_SUBDIRECTORIES) {
+            if (!Files.isDirectory(root.resolve(subdirectory))) {
                 throw new NodeStartException(
                         ("data directory %s is missing \"%s\", and a node without its log or its"
                                         + " vote endangers the cluster: restore it exactly as it was when"
                                         + " the node last ran, or do not start it again")
-                                .formatted(root, part));
+                                .formatted(root, subdirectory));
             }
         }
     }

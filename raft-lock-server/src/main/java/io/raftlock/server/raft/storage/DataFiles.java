@@ -27,7 +27,7 @@ public final class DataFiles {
 
     /** Returns one of the node's files that this process has no access to, if there is one. */
     public static Optional<Path> findInaccessible(Path root) throws IOException {
-        return under(root).stream()
+        return listNodeFiles(root).stream()
                 .filter(file -> !file.startsWith(DataDirectory.history(root)))
                 .filter(
                         file ->
@@ -38,7 +38,7 @@ public final class DataFiles {
     }
 
     /** Returns the node's files and directories, each directory after its contents. */
-    static List<Path> under(Path root) throws IOException {
+    static List<Path> listNodeFiles(Path root) throws IOException {
         List<Path> paths = new ArrayList<>();
         for (String name :
                 List.of(
@@ -48,8 +48,8 @@ public final class DataFiles {
                         DataDirectory.HISTORY)) {
             collect(root.resolve(name), paths);
         }
-        for (String part : DataDirectory.PARTS) {
-            collect(root.resolve(part), paths);
+        for (String subdirectory : DataDirectory.RAFT_SUBDIRECTORIES) {
+            collect(root.resolve(subdirectory), paths);
         }
         return paths;
     }

@@ -14,7 +14,7 @@ public final class DirectWrites {
     private DirectWrites() {}
 
     /**
-     * Whether RocksDB can write a table in that directory with direct I/O. Opening a file proves
+     * Whether RocksDB can write an SST file in that directory with direct I/O. Opening a file proves
      * nothing: some file systems need a larger alignment than RocksDB derives from the device.
      */
     public static boolean arePossible(Path directory) {

@@ -33,7 +33,7 @@ public final class Disks {
         if (free > 0 || file.getTotalSpace() > 0) {
             return free;
         }
-        // File reports every failure as zero; the file store gives the reason.
+        // java.io.File reports every failure as zero; the file store gives the reason.
         return Files.getFileStore(path).getUsableSpace();
     }
 

@@ -42,7 +42,7 @@ public final class DurableFile {
     }
 
     /**
-     * Makes the file's entry in its directory durable. On Windows, Java cannot open a directory to
+     * Forces the file's name to disk, by syncing its parent directory. On Windows, Java cannot open a directory to
      * sync it, so a power failure there may undo a recent rename.
      */
     public static void forceName(Path file) throws IOException {

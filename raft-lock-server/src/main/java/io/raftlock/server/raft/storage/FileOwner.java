@@ -9,10 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * The user to whom root hands over the files that it creates, so that a node that runs as that user
- * can use them. Unless this process runs as root, nothing is handed over.
- */
+/** The user who should own a node's files. A process that runs as root transfers the files that it creates to this user, so that the node can use them later. Other processes never change a file's owner. */
 public final class FileOwner {
     private static final FileOwner ROOT = new FileOwner(0, 0);
     private static final boolean RUNS_AS_ROOT = "root".equals(System.getProperty("user.name"));
@@ -26,7 +23,7 @@ public final class FileOwner {
         this.gid = gid;
     }
 
-    /** Returns the owner of the path, or of its nearest parent that exists. */
+    /** Returns the owner of the path, or of its nearest parent that exists. If this process cannot change owners, returns an instance that does nothing. */
     public static FileOwner of(Path path) throws IOException {
         if (!RUNS_AS_ROOT || !path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
             return ROOT;
@@ -39,7 +36,7 @@ public final class FileOwner {
      * Returns the user that the directory's node runs as. A new directory owned by root may have
      * been created manually, so its parent's owner is used.
      */
-    static FileOwner ofData(Path root) throws IOException {
+    static FileOwner ofDataDirectory(Path root) throws IOException {
         Path identity = root.resolve(DataDirectory.IDENTITY);
         FileOwner owner = of(identity);
         return owner.uid != 0 || Files.exists(identity)
@@ -48,7 +45,7 @@ public final class FileOwner {
     }
 
     /**
-     * Gives a root-owned file or directory to this user. Links are skipped, as they can point
+     * Takes ownership of a root-owned file or directory on behalf of this user. Links are skipped, as they can point
      * anywhere.
      */
     public void take(Path path) throws IOException {
@@ -79,7 +76,7 @@ public final class FileOwner {
      */
     void chownDataDirectory(Path root) throws IOException {
         if (uid != 0) {
-            for (Path file : DataFiles.under(root)) {
+            for (Path file : DataFiles.listNodeFiles(root)) {
                 take(file);
             }
             take(root);

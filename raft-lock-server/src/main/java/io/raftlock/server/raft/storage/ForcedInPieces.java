@@ -6,8 +6,8 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 
 /**
- * Writes a large file to the log's disk, syncing it in pieces. An fsync of the log may have to wait
- * for one of these syncs, so they are kept small. Syncing in pieces does not increase the total
+ * An output stream that forces (syncs) a large file to disk piece by piece. Meant for files on the same disk as the Raft log. An fsync of the log may have to wait
+ * for one of these syncs, so the pieces are kept small. Syncing in pieces does not increase the total
  * time to write the file.
  */
 public final class ForcedInPieces extends FilterOutputStream {

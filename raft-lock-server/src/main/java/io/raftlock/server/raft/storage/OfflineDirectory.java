@@ -18,14 +18,14 @@ import java.util.stream.Stream;
  * The data directory of a stopped node. No node can start in the directory while this object is
  * open.
  *
- * <p>Its content is replaced atomically. The new content is staged in a subdirectory; once the
+ * <p>The directory's content is replaced atomically. The new content is staged in a subdirectory; once the
  * subdirectory is renamed to mark it complete, any later {@link #open} finishes an interrupted
  * replacement. A sibling directory would not work, as the data directory can be a mount point.
  */
 public final class OfflineDirectory implements AutoCloseable {
-    private static final String DRAFT = "new";
+    private static final String STAGING_DIRECTORY = "new";
     private static final String REPLACEMENT = "replacement";
-    private static final String REPLACED = "replaced";
+    private static final String OLD_CONTENT = "replaced";
 
     /** Renames a file or directory durably. */
     interface Mover {
@@ -59,13 +59,13 @@ public final class OfflineDirectory implements AutoCloseable {
     static OfflineDirectory open(Path root, String cluster, String nodeId, Mover mover)
             throws NodeStartException {
         try {
-            FileOwner user = FileOwner.ofData(root);
+            FileOwner user = FileOwner.ofDataDirectory(root);
             PrivateDirectory.create(root, user);
             FileChannel lock = DataDirectory.lock(root);
             OfflineDirectory offlineDirectory = new OfflineDirectory(root, lock, mover, user);
             try {
                 user.take(root.resolve(DataDirectory.LOCK));
-                delete(root.resolve(DRAFT));
+                delete(root.resolve(STAGING_DIRECTORY));
                 if (Files.exists(root.resolve(REPLACEMENT))) {
                     Optional<Path> unused = offlineDirectory.finishReplacement();
                     offlineDirectory.wasInterrupted = true;
@@ -83,8 +83,8 @@ public final class OfflineDirectory implements AutoCloseable {
         }
     }
 
-    static void requireNoneInterrupted(Path root) throws NodeStartException {
-        if (Files.exists(root.resolve(REPLACEMENT)) || Files.exists(root.resolve(DRAFT))) {
+    static void requireNoInterruptedReplacement(Path root) throws NodeStartException {
+        if (Files.exists(root.resolve(REPLACEMENT)) || Files.exists(root.resolve(STAGING_DIRECTORY))) {
             throw new NodeStartException(
                     ("the replacement of data directory %s was interrupted: run the same command"
                                     + " (restore or recover) again")
@@ -104,15 +104,15 @@ public final class OfflineDirectory implements AutoCloseable {
 
     /** Reads the state that the node has on its disk, and changes nothing. */
     public SavedState read() throws NodeStartException {
-        Path scratch = root.resolve(DRAFT);
+        Path scratch = root.resolve(STAGING_DIRECTORY);
         try {
             try {
                 return SavedState.read(root, scratch);
             } finally {
                 delete(scratch);
             }
-        } catch (FutureFormatException future) {
-            throw new NodeStartException("%s: %s".formatted(root, future.getMessage()), future);
+        } catch (FutureFormatException newerFormat) {
+            throw new NodeStartException("%s: %s".formatted(root, newerFormat.getMessage()), newerFormat);
         } catch (IOException failure) {
             throw DataDirectory.unusable(root, failure);
         }
@@ -124,7 +124,7 @@ public final class OfflineDirectory implements AutoCloseable {
      * @return where the old content is kept, if there was any
      */
     public Optional<Path> replace(FirstFiles content) throws NodeStartException {
-        Path draft = root.resolve(DRAFT);
+        Path draft = root.resolve(STAGING_DIRECTORY);
         try {
             delete(draft);
             content.write(draft);
@@ -137,7 +137,7 @@ public final class OfflineDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes the log continue after a higher index, by saving its state as a snapshot there. Only
+     * Skips the log ahead to {@code index}, by writing the saved state as a snapshot at that index. Only
      * for a cluster of one member, where every entry on disk is committed.
      *
      * @param saved what {@link #read} has returned
@@ -145,7 +145,7 @@ public final class OfflineDirectory implements AutoCloseable {
     public void skipTo(long index, SavedState saved, Member voter) throws NodeStartException {
         SnapshotDirectory snapshot =
                 new SnapshotDirectory(saved.state(), index, saved.lastTerm(), voter);
-        Path draft = root.resolve(DRAFT);
+        Path draft = root.resolve(STAGING_DIRECTORY);
         try {
             snapshot.write(draft);
             mover.move(draft, root.resolve("snapshot").resolve(snapshot.name()));
@@ -157,15 +157,15 @@ public final class OfflineDirectory implements AutoCloseable {
     /** Moves the staged content into place. Can be repeated after a crash at any step. */
     private Optional<Path> finishReplacement() throws IOException {
         Path replacement = root.resolve(REPLACEMENT);
-        Path oldContent = Files.createDirectories(replacement.resolve(REPLACED));
+        Path oldContent = Files.createDirectories(replacement.resolve(OLD_CONTENT));
         if (Files.exists(replacement.resolve(DataDirectory.IDENTITY))) {
             // Remove the identity file first, so that no node can start with a half-replaced
             // directory.
             moveIfExists(root.resolve(DataDirectory.IDENTITY), oldContent);
-            for (String part : parts()) {
-                if (Files.exists(replacement.resolve(part))) {
-                    moveIfExists(root.resolve(part), oldContent);
-                    mover.move(replacement.resolve(part), root.resolve(part));
+            for (String name : namesToReplace()) {
+                if (Files.exists(replacement.resolve(name))) {
+                    moveIfExists(root.resolve(name), oldContent);
+                    mover.move(replacement.resolve(name), root.resolve(name));
                 }
             }
             mover.move(
@@ -183,8 +183,8 @@ public final class OfflineDirectory implements AutoCloseable {
         return archive;
     }
 
-    private static List<String> parts() {
-        return Stream.concat(Stream.of(DataDirectory.MEMBERSHIP), DataDirectory.PARTS.stream())
+    private static List<String> namesToReplace() {
+        return Stream.concat(Stream.of(DataDirectory.MEMBERSHIP), DataDirectory.RAFT_SUBDIRECTORIES.stream())
                 .toList();
     }
 
@@ -196,10 +196,10 @@ public final class OfflineDirectory implements AutoCloseable {
 
     private Path unusedArchivePath() {
         int number = 1;
-        while (Files.exists(root.resolve(REPLACED + "-" + number))) {
+        while (Files.exists(root.resolve(OLD_CONTENT + "-" + number))) {
             number++;
         }
-        return root.resolve(REPLACED + "-" + number);
+        return root.resolve(OLD_CONTENT + "-" + number);
     }
 
     private static void delete(Path tree) throws IOException {

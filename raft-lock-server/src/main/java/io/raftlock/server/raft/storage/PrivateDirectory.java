@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 final class PrivateDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(PrivateDirectory.class);
 
-    /** Unlike the POSIX view, this has the setgid bit, which Kubernetes sets for an fsGroup. */
+    /** The file mode attribute. Unlike the POSIX view, it includes the setgid bit, which Kubernetes sets for an fsGroup. */
     private static final String MODE = "unix:mode";
 
-    private static final int PERMISSIONS = 0b111_111_111_111;
-    private static final int OTHERS = 0b111;
+    private static final int PERMISSIONS_MASK = 0b111_111_111_111;
+    private static final int OTHERS_MASK = 0b111;
 
     private PrivateDirectory() {}
 
@@ -51,7 +51,7 @@ final class PrivateDirectory {
     }
 
     private static void create(Path root) throws IOException {
-        if (hasModes(root)) {
+        if (supportsUnixModes(root)) {
             Path parent = root.toAbsolutePath().getParent();
             if (parent != null && !Files.isDirectory(parent)) {
                 Files.createDirectories(parent);
@@ -73,7 +73,7 @@ final class PrivateDirectory {
      * Call this only for a directory known to belong to this node.
      */
     static void restrict(Path root) throws IOException {
-        if (!hasModes(root)) {
+        if (!supportsUnixModes(root)) {
             return;
         }
         boolean isRootPrivate = denyOthers(root);
@@ -82,11 +82,11 @@ final class PrivateDirectory {
             entries = all.toList();
         }
         for (Path entry : entries) {
-            boolean isPart = DataDirectory.PARTS.contains(String.valueOf(entry.getFileName()));
-            // A part may be a link to another disk; other links point to files that are not the
-            // node's.
+            boolean isRaftSubdirectory = DataDirectory.RAFT_SUBDIRECTORIES.contains(String.valueOf(entry.getFileName()));
+            // The log, vote or snapshot directory may be a link to another disk. Other links point
+            // to files that are not the node's.
             boolean isLink = Files.isSymbolicLink(entry);
-            if ((isPart || !isLink) && !denyOthers(entry) && isPart && (isLink || !isRootPrivate)) {
+            if ((isRaftSubdirectory || !isLink) && !denyOthers(entry) && isRaftSubdirectory && (isLink || !isRootPrivate)) {
                 LOG.warn(
                         "other users can read {}: have its owner run \"chmod o= {}\"",
                         entry,
@@ -100,7 +100,7 @@ final class PrivateDirectory {
      * system allows that.
      */
     static void restrictFile(Path file) {
-        if (hasModes(file)) {
+        if (supportsUnixModes(file)) {
             boolean unused = denyOthers(file);
         }
     }
@@ -109,8 +109,8 @@ final class PrivateDirectory {
     private static boolean denyOthers(Path path) {
         try {
             int mode = (Integer) Files.getAttribute(path, MODE);
-            if ((mode & OTHERS) != 0) {
-                Files.setAttribute(path, MODE, mode & PERMISSIONS & ~OTHERS);
+            if ((mode & OTHERS_MASK) != 0) {
+                Files.setAttribute(path, MODE, mode & PERMISSIONS_MASK & ~OTHERS_MASK);
             }
             return true;
         } catch (NoSuchFileException gone) {
@@ -120,7 +120,7 @@ final class PrivateDirectory {
         }
     }
 
-    private static boolean hasModes(Path path) {
+    private static boolean supportsUnixModes(Path path) {
         return path.getFileSystem().supportedFileAttributeViews().contains("unix");
     }
 }

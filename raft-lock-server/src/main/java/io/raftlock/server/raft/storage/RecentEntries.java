@@ -9,8 +9,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * A cache of the most recently written entries. The engine drops an entry once it is written and
- * applied, but needs it again for the next append request, which carries the term of its
- * predecessor. The leader rereads the entry twice per follower, and each follower rereads it once.
+ * applied, but needs it again for the next append request, which carries the term of the preceding entry. The leader rereads the entry twice per follower, and each follower rereads it once.
  * Thread-safe.
  */
 final class RecentEntries {
@@ -20,7 +19,7 @@ final class RecentEntries {
     private final AtomicReferenceArray<@Nullable LogEntry> entries =
             new AtomicReferenceArray<>(CAPACITY);
 
-    void written(List<LogEntry> newEntries) {
+    void addAll(List<LogEntry> newEntries) {
         for (LogEntry each :
                 newEntries.subList(Math.max(0, newEntries.size() - CAPACITY), newEntries.size())) {
             entries.set(slot(each.getId().getIndex()), each);
@@ -34,7 +33,7 @@ final class RecentEntries {
     }
 
     /**
-     * Must be called when the log is truncated, as other entries may follow with the same indexes.
+     * Empties the cache. Must be called when the log is truncated, as other entries may follow with the same indexes.
      */
     void clear() {
         for (int slot = 0; slot < CAPACITY; slot++) {

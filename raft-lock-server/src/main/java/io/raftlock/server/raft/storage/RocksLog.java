@@ -30,8 +30,7 @@ import java.util.function.Consumer;
  * RocksDBLogStorage}.
  *
  * <p>Every write, including a truncation, is on disk before the next one begins. {@link WalCheck}
- * relies on that: a record that is followed by another must have been synced. The engine's class
- * truncates in the background and without an fsync.
+ * relies on that: a record that is followed by another must have been synced. {@code RocksDBLogStorage} does not guarantee this, as it truncates in the background and without an fsync.
  *
  * <p>One thread writes, any thread reads.
  */
@@ -46,7 +45,7 @@ final class RocksLog implements AutoCloseable {
     private final ReadOptions readOptions = new ReadOptions().setTotalOrderSeek(true);
     private final RocksDB db;
 
-    /** Has a second copy of the configuration entries. */
+    /** The column family that holds a second copy of the configuration (membership) entries. */
     private final ColumnFamilyHandle configurations;
 
     private final ColumnFamilyHandle entries;
@@ -93,7 +92,7 @@ final class RocksLog implements AutoCloseable {
             throw failure;
         }
         try {
-            log.firstIndex = log.findFirst();
+            log.firstIndex = log.findFirstIndex();
             return log;
         } catch (RocksDBException failure) {
             log.close();
@@ -101,7 +100,7 @@ final class RocksLog implements AutoCloseable {
         }
     }
 
-    private long findFirst() throws RocksDBException {
+    private long findFirstIndex() throws RocksDBException {
         byte[] savedIndex = db.get(configurations, FIRST_INDEX);
         if (savedIndex != null) {
             return ByteBuffer.wrap(savedIndex).getLong();
@@ -169,9 +168,9 @@ final class RocksLog implements AutoCloseable {
             this.log = log;
         }
 
-        void put(long index, byte[] entry, boolean changesMembers) throws RocksDBException {
+        void put(long index, byte[] entry, boolean isConfiguration) throws RocksDBException {
             writes.put(log.entries, key(index), entry);
-            if (changesMembers) {
+            if (isConfiguration) {
                 writes.put(log.configurations, key(index), entry);
             }
         }
@@ -202,18 +201,18 @@ final class RocksLog implements AutoCloseable {
 
     /** Deletes the entries before that index. */
     void truncateBefore(long index) throws RocksDBException {
-        beginAt(index, index);
+        setFirstIndexAndDelete(index, index);
     }
 
     /** Deletes all entries; the next one gets that index. */
     void restartAt(long index) throws RocksDBException {
-        beginAt(index, Math.max(index, last() + 1));
+        setFirstIndexAndDelete(index, Math.max(index, last() + 1));
     }
 
-    private void beginAt(long index, long end) throws RocksDBException {
+    private void setFirstIndexAndDelete(long index, long deleteBeforeIndex) throws RocksDBException {
         try (Batch batch = batch()) {
             batch.writes.put(configurations, FIRST_INDEX, key(index));
-            batch.delete(0, end);
+            batch.delete(0, deleteBeforeIndex);
             write(batch);
         }
         firstIndex = index;

@@ -76,7 +76,7 @@ public record SavedState(
             String message = "the log after entry %d: %s".formatted(index, walCheck.damage().get());
             return new SavedState(state, index, term, writeTime, Optional.of(message));
         }
-        walCheck.truncateTorn();
+        walCheck.truncateTornWrites();
         try (RocksLog log = RocksLog.open(scratch)) {
             return replay(log, new SavedState(state, index, term, writeTime, Optional.empty()));
         } catch (RocksDBException damage) {
@@ -151,8 +151,8 @@ public record SavedState(
 
     private static Instant lastWritten(Path root) throws IOException {
         FileTime last = FileTime.fromMillis(0);
-        for (String part : DataDirectory.PARTS) {
-            try (Stream<Path> files = Files.walk(root.resolve(part))) {
+        for (String subdirectory : DataDirectory.RAFT_SUBDIRECTORIES) {
+            try (Stream<Path> files = Files.walk(root.resolve(subdirectory))) {
                 List<Path> regularFiles = files.filter(Files::isRegularFile).toList();
                 for (Path file : regularFiles) {
                     FileTime time = Files.getLastModifiedTime(file);

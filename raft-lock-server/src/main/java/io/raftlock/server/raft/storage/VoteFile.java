@@ -15,33 +15,33 @@ import java.util.zip.CRC32C;
  * overwritten in place, with one disk request per copy. Writing and renaming a new file, as the
  * engine does, takes 3 to 4 ms, and twice that for a node that grants a vote.
  *
- * <p>The second copy is written when the first is on disk, and a vote counts when both are. So if
- * one copy is damaged, by a torn write or by the disk, the other has the last vote that counts, or
+ * <p>The second copy is written only after the first is on disk, and a vote takes effect only when both copies are on disk. So if
+ * one copy is damaged, by a torn write or by the disk, the other has the last vote that took effect, or
  * a later one. Used by one thread at a time.
  */
 final class VoteFile implements Closeable {
     /**
      * This node's vote in a term.
      *
-     * @param votedFor a node, or none, in the engine's notation
+     * @param votedFor the candidate's peer id as text, or the engine's empty peer id if no vote was cast
      */
     record Vote(long term, String votedFor) {}
 
     /** The vote is lost: it is unknown for whom this node has voted. */
     static final class DamagedVoteException extends IOException {
-        private final String what;
+        private final String problem;
 
-        DamagedVoteException(String what) {
-            super(what);
-            this.what = what;
+        DamagedVoteException(String problem) {
+            super(problem);
+            this.problem = problem;
         }
 
         /**
          * Returns the problem as a phrase that follows "the vote", such as "is damaged in both
          * copies".
          */
-        String what() {
-            return what;
+        String problem() {
+            return problem;
         }
     }
 
@@ -58,7 +58,7 @@ final class VoteFile implements Closeable {
     private static final int CHECKSUM_OFFSET = COPY_BYTES - Integer.BYTES;
 
     private final RandomAccessFile file;
-    private final boolean wasHalfDamaged;
+    private final boolean hadDamagedCopy;
 
     /**
      * The copy that a save writes first: the damaged one, if any, as the good copy must stay intact
@@ -72,7 +72,7 @@ final class VoteFile implements Closeable {
         this.file = file;
         @Nullable Copy first = read(0);
         @Nullable Copy second = read(1);
-        wasHalfDamaged = first == null || second == null;
+        hadDamagedCopy = first == null || second == null;
         firstCopyToWrite = second == null ? 1 : 0;
         latestCopy = newer(first, second);
     }
@@ -110,8 +110,8 @@ final class VoteFile implements Closeable {
     }
 
     /** Whether one copy was damaged when the file was opened. */
-    boolean wasHalfDamaged() {
-        return wasHalfDamaged;
+    boolean hadDamagedCopy() {
+        return hadDamagedCopy;
     }
 
     /**

@@ -33,12 +33,12 @@ public final class VoteStorage implements RaftMetaStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(VoteStorage.class);
 
-    private static final String DO_NOT_RESTART =
+    private static final String DO_NOT_RESTART_ADVICE =
             ": restore nothing and do not start it again, as it could cause a second leader to be"
                     + " elected; the cluster continues while a majority of its members is alive"
                     + " (see \"A machine is lost for good\" in docs/runbook.md)";
 
-    private static final String REPAIR =
+    private static final String REPAIR_ADVICE =
             "check that the user that runs the node has write access to it and that its disk"
                     + " works, then start the node again";
 
@@ -88,15 +88,15 @@ public final class VoteStorage implements RaftMetaStorage {
             open();
             return true;
         } catch (DamagedVoteException damaged) {
-            return refuse(damaged.what() + DO_NOT_RESTART);
+            return failInit(damaged.problem() + DO_NOT_RESTART_ADVICE);
         } catch (IOException failure) {
-            return refuse("cannot be read or written " + DiskFault.explain(path, failure, REPAIR));
+            return failInit("cannot be read or written " + DiskFault.explain(path, failure, REPAIR_ADVICE));
         }
     }
 
     private void open() throws IOException {
         if (!Files.exists(path)) {
-            VoteFile.create(path, firstVote());
+            VoteFile.create(path, initialVote());
         }
         DurableFile.delete(legacyFile);
         VoteFile voteFile = VoteFile.open(path);
@@ -106,7 +106,7 @@ public final class VoteStorage implements RaftMetaStorage {
         if (!votedFor.parse(vote.votedFor())) {
             throw new DamagedVoteException("names no node: \"" + vote.votedFor() + "\"");
         }
-        if (voteFile.wasHalfDamaged()) {
+        if (voteFile.hadDamagedCopy()) {
             LOG.warn(
                     "One of the two copies of the node's vote in {} is damaged: the other copy is"
                             + " used and replaces it",
@@ -117,7 +117,7 @@ public final class VoteStorage implements RaftMetaStorage {
         voteFile.save(vote);
     }
 
-    private Vote firstVote() throws IOException {
+    private Vote initialVote() throws IOException {
         if (Files.exists(legacyFile)) {
             StablePBMeta meta = new ProtoBufFile(legacyFile.toString()).load();
             return new Vote(meta.getTerm(), meta.getVotedfor());
@@ -183,11 +183,11 @@ public final class VoteStorage implements RaftMetaStorage {
         }
     }
 
-    /** Stops the engine, first recording the reason, which the engine omits. */
+    /** Stops the engine. Records the reason first, because the engine's own error omits it. */
     private void report(IOException failure) {
         String message =
                 "the node's vote in %s cannot be written %s"
-                        .formatted(path, DiskFault.explain(path, failure, REPAIR));
+                        .formatted(path, DiskFault.explain(path, failure, REPAIR_ADVICE));
         failures.note(message, failure);
         if (node != null) {
             node.onError(
@@ -195,7 +195,7 @@ public final class VoteStorage implements RaftMetaStorage {
         }
     }
 
-    private boolean refuse(String reason) {
+    private boolean failInit(String reason) {
         String message = "the node's vote in %s %s".formatted(path, reason);
         failures.report(message, new IllegalStateException(message));
         return false;

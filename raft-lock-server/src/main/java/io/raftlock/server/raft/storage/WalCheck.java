@@ -22,12 +22,10 @@ import java.util.zip.CRC32C;
  * loops forever.
  *
  * <p>The only tolerated defect is a torn last write: its record is incomplete, and nothing follows
- * it. If another record follows, the first one had been synced, and its entries may have been
+ * it. If another record follows, the incomplete record must have been synced, and its entries may have been
  * acknowledged. The one exception comes from earlier versions, see {@link #isUnsyncedTruncation}.
  *
- * <p>A write is torn if the file ends within it, or if one of its sectors is still zero: it
- * overwrote zeros (see {@link WalRoom}), and a disk writes whole sectors. The same rule is used by
- * etcd, but not by RocksDB, so a torn write is truncated before RocksDB opens the log.
+ * <p>A write is torn if the file ends within it, or if one of its sectors is still all zeros. Such a sector was never written, since the file is preallocated with zeros (see {@link WalRoom}) and a disk writes whole sectors. This is also etcd's rule. RocksDB does not apply it, so a torn write is truncated before RocksDB opens the log.
  */
 final class WalCheck {
     private static final String SUFFIX = ".log";
@@ -62,14 +60,14 @@ final class WalCheck {
     private int endOfRecords;
 
     /** The start of the first incomplete fragment. */
-    private final int endOfIntact;
+    private final int endOfIntactFragments;
 
     /** The offset at which the trailing zeros begin. */
     private final int endOfContent;
 
     private WalCheck(ByteBuffer bytes) {
         this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
-        endOfIntact = readRecords();
+        endOfIntactFragments = readRecords();
         endOfContent = findTrailingZeros();
     }
 
@@ -90,7 +88,7 @@ final class WalCheck {
         }
 
         /** Truncates the files before their torn writes. */
-        void truncateTorn() throws IOException {
+        void truncateTornWrites() throws IOException {
             for (Map.Entry<Path, Integer> tornFile : torn.entrySet()) {
                 try (FileChannel file =
                         FileChannel.open(tornFile.getKey(), StandardOpenOption.WRITE)) {
@@ -119,7 +117,7 @@ final class WalCheck {
             if (check.isIncomplete()) {
                 torn.put(file, check.endOfRecords);
             }
-            hasLaterRecords |= check.endOfIntact > 0;
+            hasLaterRecords |= check.endOfIntactFragments > 0;
         }
         return new Result(Optional.empty(), torn);
     }
@@ -159,16 +157,16 @@ final class WalCheck {
         boolean isDamaged =
                 isIncomplete()
                         && (hasLaterRecords
-                                || (endOfContent > endOfIntact
-                                        && ((isFollowedByRecord(endOfIntact)
-                                                        && !isUnsyncedTruncation(endOfIntact))
-                                                || isIntactExceptHeader(endOfIntact)
-                                                || !isTorn(endOfIntact))));
-        return isDamaged ? OptionalLong.of(endOfIntact) : OptionalLong.empty();
+                                || (endOfContent > endOfIntactFragments
+                                        && ((isFollowedByRecord(endOfIntactFragments)
+                                                        && !isUnsyncedTruncation(endOfIntactFragments))
+                                                || isIntactExceptHeader(endOfIntactFragments)
+                                                || !isTorn(endOfIntactFragments))));
+        return isDamaged ? OptionalLong.of(endOfIntactFragments) : OptionalLong.empty();
     }
 
     private boolean isIncomplete() {
-        return endOfContent > endOfIntact || endOfRecords < endOfIntact;
+        return endOfContent > endOfIntactFragments || endOfRecords < endOfIntactFragments;
     }
 
     /**
@@ -280,18 +278,14 @@ final class WalCheck {
         return false;
     }
 
-    /**
-     * Whether the log ends with the two records by which earlier versions deleted the entries that
-     * a snapshot had replaced, and only the second one is on disk: they were written without an
-     * fsync. Nothing else can be missing, as the gap is shorter than any entry.
-     */
+    /** Whether the gap is a harmless remnant of a log truncation by an earlier version. After a snapshot, those versions wrote two range deletions without an fsync, so a crash could leave only the second deletion on disk, at the end of the log. No entry can be missing, as the gap is shorter than any entry. */
     private boolean isUnsyncedTruncation(int gapOffset) {
-        int second = endOfRecord(gapOffset, DELETE_RANGE_BYTES);
-        return isIntact(second)
-                && bytes.get(second + TYPE_OFFSET) == FULL
-                && lengthAt(second) == FAMILY_DELETE_RANGE_BYTES
-                && bytes.get(second + HEADER + BATCH_HEADER_BYTES) == FAMILY_DELETE_RANGE_TYPE
-                && second + HEADER + lengthAt(second) >= endOfContent;
+        int secondRecord = endOfRecord(gapOffset, DELETE_RANGE_BYTES);
+        return isIntact(secondRecord)
+                && bytes.get(secondRecord + TYPE_OFFSET) == FULL
+                && lengthAt(secondRecord) == FAMILY_DELETE_RANGE_BYTES
+                && bytes.get(secondRecord + HEADER + BATCH_HEADER_BYTES) == FAMILY_DELETE_RANGE_TYPE
+                && secondRecord + HEADER + lengthAt(secondRecord) >= endOfContent;
     }
 
     /** Returns the offset of the next record, given a record's start and payload length. */

@@ -13,13 +13,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * Preallocates space in RocksDB's write-ahead log: it appends zeros, which RocksDB overwrites. The
- * fsync of a file that has grown must also write its new length, one of three disk requests; with
- * preallocated space, the file grows only once in very many fsyncs. The same technique is used by
+ * Preallocates room in RocksDB's write-ahead log (WAL) by appending zeros, which RocksDB overwrites. The
+ * fsync of a file that has grown must also write the new length, and so takes three disk requests instead of two. With preallocated space, the file rarely grows. The same technique is used by
  * etcd.
  *
- * <p>RocksDB could reuse old log files instead. But then, if the last record were damaged, the
- * older record beneath it could be mistaken for it.
+ * <p>RocksDB could reuse old log files instead. But then, if the last record were damaged, it could be mistaken for old data from the file's previous use.
  *
  * <p>This never overwrites RocksDB's data, whichever thread runs it: the zeros go to the current
  * end of the file (O_APPEND), and RocksDB writes at its own position, which is never beyond the
@@ -65,7 +63,7 @@ final class WalRoom implements AutoCloseable {
     }
 
     /** Counts an entry towards the size of the next write. */
-    synchronized void count(int entryBytes) {
+    synchronized void countEntry(int entryBytes) {
         pendingBytes += ENTRY_OVERHEAD_BYTES + entryBytes;
     }
 
@@ -79,8 +77,8 @@ final class WalRoom implements AutoCloseable {
         pendingBytes = 0;
         try {
             if (writes++ % WRITES_PER_FILE_CHECK == 0 || remainingBytes < MIN_REMAINING_BYTES) {
-                findFile();
-                reserve();
+                openNewestFile();
+                appendZerosIfNeeded();
             }
         } catch (IOException | UncheckedIOException failure) {
             LOG.debug("No space preallocated for the log in {}", directory, failure);
@@ -90,7 +88,7 @@ final class WalRoom implements AutoCloseable {
         }
     }
 
-    private void findFile() throws IOException {
+    private void openNewestFile() throws IOException {
         List<Path> files = WalCheck.filesOf(directory);
         Path newestFile = files.isEmpty() ? null : files.get(files.size() - 1);
         if (newestFile != null && !newestFile.equals(file)) {
@@ -100,14 +98,14 @@ final class WalRoom implements AutoCloseable {
         }
     }
 
-    private void reserve() throws IOException {
+    private void appendZerosIfNeeded() throws IOException {
         if (appender != null && remainingBytes < MIN_REMAINING_BYTES) {
             remainingBytes = Math.max(0, remainingBytes) + CHUNK_BYTES;
             appender.write(ZEROS.duplicate());
         }
     }
 
-    /** Closes the file; the next write finds the new one. */
+    /** Closes the file; {@link #replenish} opens the newest file again. */
     @Override
     public synchronized void close() {
         FileChannel channel = appender;

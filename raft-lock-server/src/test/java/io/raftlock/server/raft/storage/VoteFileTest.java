@@ -68,12 +68,12 @@ class VoteFileTest {
             StoredFiles.flipBit(file, at);
             try (VoteFile open = VoteFile.open(file)) {
                 assertThat(open.vote()).as("byte %d damaged", at).isEqualTo(AFTER);
-                assertThat(open.wasHalfDamaged()).as("byte %d damaged", at).isTrue();
+                assertThat(open.hadDamagedCopy()).as("byte %d damaged", at).isTrue();
             }
             StoredFiles.flipBit(file, at);
         }
         try (VoteFile open = VoteFile.open(file)) {
-            assertThat(open.wasHalfDamaged()).isFalse();
+            assertThat(open.hadDamagedCopy()).isFalse();
         }
     }
 

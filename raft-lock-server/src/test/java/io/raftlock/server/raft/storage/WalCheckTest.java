@@ -147,10 +147,10 @@ class WalCheckTest {
         int lastFirst = startOfPieces(whole, border);
         Files.write(file, Arrays.copyOf(Arrays.copyOf(whole, border), whole.length));
         assertThat(WalCheck.check(log).damage()).isEmpty();
-        WalCheck.check(log).truncateTorn();
+        WalCheck.check(log).truncateTornWrites();
         assertThat(file).hasBinaryContent(Arrays.copyOf(whole, lastFirst));
 
-        WalCheck.check(log).truncateTorn();
+        WalCheck.check(log).truncateTornWrites();
         assertThat(file).hasBinaryContent(Arrays.copyOf(whole, lastFirst));
         LogStorage storage = StoredFiles.openLog(log);
         assertThat(storage.getLastLogIndex()).isBetween(1L, ENTRIES - 1L);
@@ -196,7 +196,7 @@ class WalCheckTest {
         assertThat(WalCheck.damageIn(followed)).as("more was written after them").isPresent();
 
         Files.write(file, torn);
-        WalCheck.check(log).truncateTorn();
+        WalCheck.check(log).truncateTornWrites();
         LogStorage storage = StoredFiles.openLog(log);
         assertThat(storage.getFirstLogIndex()).isEqualTo(7);
         assertThat(storage.getLastLogIndex()).isEqualTo(ENTRIES + 2);

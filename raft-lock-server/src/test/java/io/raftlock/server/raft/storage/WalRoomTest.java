@@ -50,7 +50,7 @@ class WalRoomTest {
     private static void append(LogStorage storage, WalRoom room, long from, long to, int bytes) {
         for (long index = from; index <= to; index++) {
             assertThat(storage.appendEntries(List.of(entry(index, bytes)))).isEqualTo(1);
-            room.count(bytes + ENVELOPE_BYTES);
+            room.countEntry(bytes + ENVELOPE_BYTES);
             room.replenish();
         }
     }
@@ -61,7 +61,7 @@ class WalRoomTest {
         StoredFiles.copyTree(log, copy);
         WalCheck.Result found = WalCheck.check(copy);
         assertThat(found.damage()).isEmpty();
-        found.truncateTorn();
+        found.truncateTornWrites();
         return copy;
     }
 
