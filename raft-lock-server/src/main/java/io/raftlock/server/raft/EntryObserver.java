@@ -7,7 +7,7 @@ import java.util.ServiceLoader;
 
 /**
  * Observes every entry that this node applies, for an audit of who held which lock when, or for
- * tests that compare what clients saw with the log. Unlike the lock history, it sees every hold and
+ * tests that compare what clients saw with the log. Unlike the built-in lock history, an observer sees every hold and
  * drops no events.
  *
  * <p>Observers are found on the class path by {@link ServiceLoader}; the server ships with none.
@@ -42,7 +42,7 @@ public interface EntryObserver {
     /**
      * Returns a new instance of each observer on the class path.
      *
-     * @throws NodeStartException if one cannot be created
+     * @throws NodeStartException if an observer cannot be created
      */
     static List<EntryObserver> onClassPath() throws NodeStartException {
         try {

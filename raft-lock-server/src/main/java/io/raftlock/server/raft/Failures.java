@@ -34,16 +34,13 @@ public final class Failures {
         }
     }
 
-    /**
-     * Reports a failure that the engine detected itself. The engine has stopped responding and, if
-     * this node is the leader, asks another member to take over. The report is delayed to let that
-     * message out, which saves the cluster an election timeout.
-     */
+    /** Reports a failure after a short delay that allows for a leadership handover. Meant for failures that the Raft engine detects itself: the engine stops responding and, if this node is the leader, asks another member to take over. The delay lets that request be sent, which saves the cluster an election timeout. */
     public void reportAfterHandover(String what, Throwable cause) {
         note(what, cause);
         Thread thread =
                 new Thread(
                         () -> {
+                            // Sleep until the deadline.
                             Polling.until(() -> false, Polling.deadlineIn(HANDOVER_TIME));
                             report(what, cause);
                         },
@@ -62,6 +59,7 @@ public final class Failures {
         return earlierFailure == null ? newFailure : earlierFailure;
     }
 
+/** Whether any failure has been recorded. */
     public boolean haveOccurred() {
         return firstFailure.get() != null;
     }
@@ -76,7 +74,7 @@ public final class Failures {
         return failure != null && isReported.compareAndSet(false, true) ? failure : null;
     }
 
-    /** Returns why the start failed, or null if that is unknown. Nothing is reported after this. */
+    /** Marks startup as failed, and returns the recorded failure, or null if there is none. The fatal handler is never called after this. */
     public @Nullable Failure startFailed() {
         isReported.set(true);
         return firstFailure.get();

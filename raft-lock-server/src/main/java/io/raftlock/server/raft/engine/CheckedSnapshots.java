@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
  * The engine's snapshots on disk. A snapshot from the leader replaces the node's own only after it
  * has been verified: otherwise the node could be left with only a damaged snapshot.
  *
- * <p>A snapshot that cannot be written is no reason to stop, as the log continues. But the engine
+ * <p>A snapshot that cannot be written is no reason to stop, as the log still works. But the engine
  * stops the node on some disk errors, and ignores others. So this class hides disk errors from the
  * engine, and reports only that the snapshot failed.
  */
@@ -46,7 +46,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
     /** The directory in which the engine keeps a snapshot until it is complete. */
     static final String DRAFT = "temp";
 
-    /** Without a pause the leader would send the whole snapshot again at once. */
+    /** The delay before a failed transfer is reported. Without it, the leader would resend the whole snapshot at once. */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
@@ -95,7 +95,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
     public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions options) {
         CheckedCopier copier = new CheckedCopier();
         copier.setStorage(this);
-        if (!copier.init(SnapshotAddress.parseable(uri), options)) {
+        if (!copier.init(SnapshotAddress.escape(uri), options)) {
             return null;
         }
         latestCopier = copier;
@@ -108,7 +108,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
             SnapshotFile.check(file, Formats.NEWEST);
             return true;
         } catch (FutureFormatException newerFormat) {
-            // Not damage: loading it reports which version to run.
+            // The file is not damaged. Loading it will tell the operator which version to run.
             return true;
         } catch (IOException | DamagedSnapshotException damage) {
             logFailure(damage);
@@ -207,7 +207,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
 
         private boolean isAccepted(Path file) {
             if (copier != null && copier.isCancelled()) {
-                // The engine adds the part of the file that it has received.
+                // After a cancellation, the engine tries to add the partly received file.
                 return false;
             }
             return isIntact(file) || markFailed();
@@ -265,8 +265,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         }
 
         /**
-         * Replaces EIO from either this node's disk or the leader's, since it would make the engine
-         * stop this node.
+         * Replaces EIO with EAGAIN. EIO would make the engine stop this node, whether the error came from this node's disk or from the leader's.
          */
         @Override
         public void setError(RaftError error, String format, Object... arguments) {
@@ -276,7 +275,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
 
         /**
          * Replaces EIO with EAGAIN. The engine calls this overload for the leader's errors and for
-         * local write failures; the latter have the code's name as their message.
+         * local write failures; a local failure has the message "EIO".
          */
         @Override
         public void setError(int code, String format, Object... arguments) {
@@ -294,8 +293,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         /**
          * Starts the transfer, and hides its future from the engine. If the engine could cancel the
          * future, it would begin the next snapshot while the transfer thread still writes or
-         * deletes the draft directory, which all snapshots share. Cancelling the download ends the
-         * thread too.
+         * deletes the draft directory, which all snapshots share. {@link #cancel} still ends that thread, by aborting the download.
          */
         @Override
         public void start() {

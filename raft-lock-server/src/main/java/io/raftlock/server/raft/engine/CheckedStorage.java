@@ -67,7 +67,7 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
             @Override
             public boolean init(@Nullable Void unused) {
                 return super.init(null)
-                        && (hasAllEntriesAfter(getLastSnapshotIndex()) || refuseSnapshot(uri));
+                        && (hasAllEntriesAfter(getLastSnapshotIndex()) || failForMissingSnapshot(uri));
             }
 
             /**
@@ -93,7 +93,7 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
         return openLog == null || openLog.getFirstLogIndex() <= snapshotIndex + 1;
     }
 
-    private boolean refuseSnapshot(String uri) {
+    private boolean failForMissingSnapshot(String uri) {
         recordFailure(
                 "the snapshot before the log's first entry is missing in %s: %s"
                         .formatted(uri, DataDirectory.REBUILD));

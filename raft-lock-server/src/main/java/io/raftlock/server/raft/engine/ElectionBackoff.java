@@ -8,7 +8,7 @@ import io.raftlock.server.raft.storage.VoteStorage;
 
 /**
  * Extends election timeouts to allow for slow disks. The candidate saves its vote, and then each
- * voter saves the term and its vote, all against a timeout that the engine keeps fixed. This class
+ * voter saves the term and its vote, and the engine expects all these writes to finish within one fixed timeout. This class
  * excludes the node's own saves from the timeout, and doubles the timeout with each term that
  * commits nothing. Guarded by the engine's write lock.
  */
@@ -17,10 +17,10 @@ public final class ElectionBackoff implements VoteStorage.Listener {
 
     private static final int MAX_DOUBLINGS = 5;
 
-    /** A voter, assumed to have an equally fast disk, needs two saves; the third is a margin. */
+    /** The time allowed for a voter's disk, as a multiple of this node's own save time. A voter, assumed to have an equally fast disk, needs two saves; the third is a margin. */
     private static final int SAVES_PER_VOTER = 3;
 
-    /** Keeps a single stalled write from delaying the retry after a split vote for long. */
+    /** The cap on the time allowed for voters' disks. Without it, one stalled write would cause a long wait after a split vote. */
     private static final long MAX_ALLOWANCE_MILLIS = 5_000;
 
     private final Node node;
@@ -37,13 +37,14 @@ public final class ElectionBackoff implements VoteStorage.Listener {
     public void saving(long term) {
         if (term != lastTerm) {
             long commitIndex =
-                    PrivateField.of(node, "ballotBox").then("lastCommittedIndex").getLong();
+                    PrivateField.of(node, "ballotBox").nestedField("lastCommittedIndex").getLong();
             failedTerms =
                     commitIndex == lastCommitIndex ? Math.min(failedTerms + 1, MAX_DOUBLINGS) : 0;
             lastCommitIndex = commitIndex;
             lastTerm = term;
         }
         saveBeganMillis = Utils.monotonicMs();
+        // Keep the timer from firing during the save.
         voteTimer().reset(MAX_TIMEOUT_MILLIS);
     }
 
@@ -55,8 +56,8 @@ public final class ElectionBackoff implements VoteStorage.Listener {
         long allowanceMillis =
                 Math.min(MAX_ALLOWANCE_MILLIS, SAVES_PER_VOTER * (nowMillis - saveBeganMillis));
         voteTimer().reset((int) Math.min(MAX_TIMEOUT_MILLIS, timeoutMillis + allowanceMillis));
-        // A voter waits equally long before starting its own election. The winner's first heartbeat
-        // overwrites this.
+        // If this node voted for another, make it wait for the extended timeout before starting its
+        // own election. The winner's first heartbeat overwrites this timestamp.
         PrivateField.of(node, "lastLeaderTimestamp").set(nowMillis + timeoutMillis - baseMillis);
     }
 

@@ -14,7 +14,7 @@ public interface ElectionControl {
     boolean hasLeader();
 
     /**
-     * Expires the election timeout and returns true if this node follows {@code leader}. The node
+     * Treats {@code leader} as timed out if this node follows it, and returns whether it did so. The node
      * grants pre-votes from then on, until it hears from a leader or votes.
      */
     boolean expireLeader(PeerId leader);

@@ -24,7 +24,7 @@ public final class ElectionNoise {
      * Routine warnings: late responses, and entries from a leader that does not know yet where a
      * node's log ends.
      */
-    static final List<String> ORDINARY =
+    static final List<String> ROUTINE_WARNINGS =
             List.of(
                     "received invalid PreVoteResponse",
                     "received invalid RequestVoteResponse",
@@ -39,6 +39,7 @@ public final class ElectionNoise {
     static final List<String> UNREACHABLE =
             List.of("channel init failed", "PreVote to {} error", "RequestVote to {} error");
 
+/** The start of the error logged when a new leader fails to commit the first entry of its term. It is noise if the reason is {@link #STEPPED_DOWN}. */
     static final String TERM_NOT_BEGUN = "Fail to run ConfigurationChangeDone";
     static final String STEPPED_DOWN = "Leader stepped down";
 
@@ -56,13 +57,13 @@ public final class ElectionNoise {
     public synchronized boolean contains(
             String logger, String message, Supplier<String> formattedMessage, long nowMillis) {
         return logger.startsWith(ENGINE_LOGGER_PREFIX)
-                && (contains(message, ORDINARY)
+                && (containsAny(message, ROUTINE_WARNINGS)
                         || (message.startsWith(TERM_NOT_BEGUN)
                                 && formattedMessage.get().contains(STEPPED_DOWN))
-                        || (contains(message, UNREACHABLE) && !isWarningDue(nowMillis)));
+                        || (containsAny(message, UNREACHABLE) && !isWarningDue(nowMillis)));
     }
 
-    private static boolean contains(String message, List<String> parts) {
+    private static boolean containsAny(String message, List<String> parts) {
         return parts.stream().anyMatch(message::contains);
     }
 

@@ -31,9 +31,9 @@ public final class Engine {
     private static final int RPC_THREADS = 16;
 
     /** Requests, such as votes and reads, that may wait for a thread; further ones are refused. */
-    private static final int RPC_QUEUE = 1_024;
+    private static final int RPC_QUEUE_CAPACITY = 1_024;
 
-    private static final long WAL_BYTES = 128L << 20;
+    private static final long MAX_WAL_BYTES = 128L << 20;
 
     /** RocksDB reserves a little more than this for each WAL file, even on an idle node. */
     private static final long WRITE_BUFFER_BYTES = 16L << 20;
@@ -48,7 +48,7 @@ public final class Engine {
     /** The rate limiter's refill period, short enough to keep each burst below 1 MiB. */
     private static final long TABLE_REFILL_MICROS = 10_000;
 
-    private static final int INFO_LOGS = 10;
+    private static final int MAX_INFO_LOG_FILES = 10;
     private static final long INFO_LOG_BYTES = 4L << 20;
 
     private static final Map<String, ThreadPoolExecutor> CALLBACK_POOLS = new ConcurrentHashMap<>();
@@ -59,11 +59,12 @@ public final class Engine {
     static final Map<String, String> JRAFT_PROPERTIES =
             Map.of(
                     "jraft.rpc.closure.threadpool.size.max", "500",
-                    // Otherwise each thread that has ever sent entries would keep its buffers, each
-                    // as large as the largest request: megabytes that no limit counts.
+                    // Disable buffer caching. Each thread that has ever sent entries would keep
+                    // buffers as large as the largest request: megabytes that count towards no
+                    // memory limit.
                     "jraft.max_collector_size_per_thread", "0",
-                    // With more threads, each timer that is due wakes a second one, which then
-                    // waits for the next.
+                    // Use one thread per timer. With more, each expiring timeout would wake a
+                    // second thread just to wait for the next timeout.
                     "jraft.timer.global_scheduler_workers", "1",
                     "jraft.timer.global_election_timer_workers", "1",
                     "jraft.timer.global_vote_timer_workers", "1",
@@ -116,11 +117,12 @@ public final class Engine {
         // The default silently drops everything after a damaged record, even acknowledged entries.
         // This mode refuses to open the log, unless the damage is a torn last write.
         options.setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
-        options.setMaxTotalWalSize(WAL_BYTES);
-        // RocksDB merges two tables at a time, its default. More at a time would write less in
-        // total, but the log would take up to twice the disk space at the same rate.
+        options.setMaxTotalWalSize(MAX_WAL_BYTES);
+        // Compaction keeps RocksDB's default of merging two SST files at a time. Merging more would
+        // write less in total, but the log would need up to twice the disk space, with no gain in
+        // throughput.
         options.setRateLimiter(new RateLimiter(TABLE_BYTES_PER_SECOND, TABLE_REFILL_MICROS));
-        options.setKeepLogFileNum(INFO_LOGS);
+        options.setKeepLogFileNum(MAX_INFO_LOG_FILES);
         options.setMaxLogFileSize(INFO_LOG_BYTES);
         StorageOptionsFactory.registerRocksDBOptions(RocksDBLogStorage.class, options);
         ColumnFamilyOptions family =
@@ -130,8 +132,7 @@ public final class Engine {
     }
 
     /**
-     * Returns the threads that run callbacks of this cluster's nodes in this JVM. JRaft's own pool
-     * has no queue: a single task that it rejects can stop replication for good, and leave a gap in
+     * Returns the threads that run callbacks of this cluster's nodes in this JVM. They replace JRaft's own pool, which has no queue and so may reject tasks. A single rejected task can stop replication for good, and leave a gap in
      * the log on disk.
      */
     public static ThreadPoolExecutor callbacks(String cluster) {
@@ -139,14 +140,14 @@ public final class Engine {
     }
 
     private static ThreadPoolExecutor registerCallbacks(String cluster) {
-        ThreadPoolExecutor pool = new EnginePool(CALLBACK_THREADS, daemons("raft-callback"));
+        ThreadPoolExecutor pool = new EnginePool(CALLBACK_THREADS, daemonThreadFactory("raft-callback"));
         ThreadPoolsFactory.registerThreadPool(cluster, pool);
         return pool;
     }
 
     /** Returns a new pool for peer requests whose handlers can block. */
     public static ThreadPoolExecutor rpc() {
-        return pool(RPC_THREADS, new LinkedBlockingQueue<>(RPC_QUEUE), "raft-rpc");
+        return pool(RPC_THREADS, new LinkedBlockingQueue<>(RPC_QUEUE_CAPACITY), "raft-rpc");
     }
 
     /** Returns a new executor that writes a node's snapshots, one at a time. */
@@ -159,26 +160,26 @@ public final class Engine {
      */
     public static ScheduledExecutorService elections() {
         ScheduledThreadPoolExecutor thread =
-                new ScheduledThreadPoolExecutor(1, daemons("raft-election"));
+                new ScheduledThreadPoolExecutor(1, daemonThreadFactory("raft-election"));
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         return thread;
     }
 
     /** Returns a new single-thread executor for a node's stall detection. */
     public static ScheduledExecutorService progress() {
-        return new ScheduledThreadPoolExecutor(1, daemons("raft-progress"));
+        return new ScheduledThreadPoolExecutor(1, daemonThreadFactory("raft-progress"));
     }
 
     private static ThreadPoolExecutor pool(
             int threads, LinkedBlockingQueue<Runnable> queue, String name) {
         ThreadPoolExecutor pool =
                 new ThreadPoolExecutor(
-                        threads, threads, 60, TimeUnit.SECONDS, queue, daemons(name));
+                        threads, threads, 60, TimeUnit.SECONDS, queue, daemonThreadFactory(name));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
 
-    private static ThreadFactory daemons(String name) {
+    private static ThreadFactory daemonThreadFactory(String name) {
         AtomicInteger count = new AtomicInteger();
         return task -> {
             Thread thread = new Thread(task, name + "-" + count.incrementAndGet());

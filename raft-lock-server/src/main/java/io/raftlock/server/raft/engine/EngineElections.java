@@ -115,7 +115,7 @@ public final class EngineElections implements ElectionControl {
      * majority has its whole log. The engine refuses a regular transfer until the term's first
      * entry is applied.
      *
-     * @return whether it has stepped down
+     * @return whether the node has stepped down
      */
     public boolean resignIfReplicated(long leaderTerm) {
         return withWriteLock(
@@ -152,22 +152,22 @@ public final class EngineElections implements ElectionControl {
         return Utils.monotonicMs() - node.getOptions().getElectionTimeoutMs();
     }
 
-    private interface Access<T> {
+    private interface ReflectiveCall<T> {
         T run() throws ReflectiveOperationException;
     }
 
-    private <T> T withWriteLock(Access<T> access) {
+    private <T> T withWriteLock(ReflectiveCall<T> operation) {
         writeLock.lock();
         try {
-            return call(access);
+            return call(operation);
         } finally {
             writeLock.unlock();
         }
     }
 
-    private static <T> T call(Access<T> access) {
+    private static <T> T call(ReflectiveCall<T> operation) {
         try {
-            return access.run();
+            return operation.run();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("the engine failed in an election", e);
         }

@@ -16,19 +16,17 @@ public final class EngineOptions {
     private static final int APPLY_BATCH = 128;
     private static final int APPEND_BUFFER_BYTES = 1 << 20;
     private static final long LOGS_IN_MEMORY_BYTES = 128L << 20;
-    private static final int RING_SIZE = 4_096;
-    private static final int READ_LAG = 10_000;
+    private static final int RING_BUFFER_SIZE = 4_096;
+    private static final int MAX_READ_INDEX_LAG = 10_000;
 
     /**
-     * Entries in one append request. For a follower that lags behind, the leader reads them from
-     * disk with the lock of that follower's replicator held, and proposals and reads may have to
+     * The maximum number of entries in one append request. Kept low because the leader reads a lagging follower's entries from disk while holding the lock of that follower's replicator. Proposals and reads may have to
      * wait for that lock.
      */
     private static final int ENTRIES_PER_APPEND = 128;
 
     /**
-     * With {@link #BYTES_PER_APPEND}, bounds what is in flight to a follower to about 1 MiB. All of
-     * it is sent again after a failure, and new entries wait behind it.
+     * With {@link #BYTES_PER_APPEND}, bounds what is in flight to a follower to about 1 MiB. The bound is low because data in flight delays new entries, and must be resent after a failure.
      */
     private static final int APPENDS_IN_FLIGHT = 8;
 
@@ -46,7 +44,7 @@ public final class EngineOptions {
     private static final int MIN_HEARTBEATS_PER_TIMEOUT = 5;
 
     /**
-     * Well below the shortest configurable election timeout, so that nodes with different timeouts
+     * The longest heartbeat interval. It is well below the shortest configurable election timeout, so that nodes with different timeouts
      * work together while the setting is being changed.
      */
     static final int MAX_HEARTBEAT_MILLIS = 160;
@@ -114,8 +112,8 @@ public final class EngineOptions {
         options.setMaxEntriesSize(ENTRIES_PER_APPEND);
         options.setMaxAppendBufferSize(APPEND_BUFFER_BYTES);
         options.setMaxLogsInMemoryBytes(LOGS_IN_MEMORY_BYTES);
-        options.setDisruptorBufferSize(RING_SIZE);
-        options.setMaxReadIndexLag(READ_LAG);
+        options.setDisruptorBufferSize(RING_BUFFER_SIZE);
+        options.setMaxReadIndexLag(MAX_READ_INDEX_LAG);
         options.setOpenStatistics(false);
         return options;
     }

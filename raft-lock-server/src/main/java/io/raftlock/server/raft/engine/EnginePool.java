@@ -10,22 +10,19 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the engine's callbacks for a cluster's nodes. One task runs inline instead: the thread that
- * appends an entry also has the replicators send it, so that responses do not wait for one thread
- * per follower to wake up. The entry goes to all followers immediately; if it were delayed for one
+ * Runs the engine's callbacks for a cluster's nodes. The exception is the <i>send task</i>, which makes a replicator (the engine's sender for one follower) send a new entry. That task runs inline on the appending thread, which saves waking one thread per follower. The entry goes to all followers immediately; if it were delayed for one
  * follower, a stall of another follower would delay every response.
  *
  * <p>When the engine submits this send task, it holds the node's write lock but not the log's lock,
  * so running it inline keeps the engine's lock order: node, then replicator. A replicator that
- * finds more to send submits the same task with its own lock held: then a thread of the pool runs
- * it.
+ * finds more to send submits the same task with its own lock held, so in that case the task runs on a pool thread.
  */
 final class EnginePool extends ThreadPoolExecutor {
     private static final int IDLE_SECONDS = 60;
 
     /**
      * The class name prefix of the send task. It is a lambda, so it can be recognized only by the
-     * name of its enclosing class.
+     * name of its enclosing class, the engine's log manager.
      */
     private static final String LOG_TASK =
             "com.alipay.sofa.jraft.storage.impl.LogManagerImpl$$Lambda";

@@ -18,11 +18,11 @@ public final class EnginePositions {
     public EnginePositions(Node node, CheckedStorage storage) {
         this.storage = storage;
         term = PrivateField.of(node, "currTerm");
-        lastLogIndex = PrivateField.of(node, "logManager").then("lastLogIndex");
-        commitIndex = PrivateField.of(node, "ballotBox").then("lastCommittedIndex");
-        appliedIndex = PrivateField.of(node, "fsmCaller").then("lastAppliedIndex");
-        applyingIndex = PrivateField.of(node, "fsmCaller").then("applyingIndex");
-        snapshotIndex = PrivateField.of(node, "snapshotExecutor").then("lastSnapshotIndex");
+        lastLogIndex = PrivateField.of(node, "logManager").nestedField("lastLogIndex");
+        commitIndex = PrivateField.of(node, "ballotBox").nestedField("lastCommittedIndex");
+        appliedIndex = PrivateField.of(node, "fsmCaller").nestedField("lastAppliedIndex");
+        applyingIndex = PrivateField.of(node, "fsmCaller").nestedField("applyingIndex");
+        snapshotIndex = PrivateField.of(node, "snapshotExecutor").nestedField("lastSnapshotIndex");
     }
 
     public long term() {
@@ -39,6 +39,7 @@ public final class EnginePositions {
         return storage.syncedIndex();
     }
 
+/** Returns the commit index. */
     public long committed() {
         return commitIndex.getLong();
     }

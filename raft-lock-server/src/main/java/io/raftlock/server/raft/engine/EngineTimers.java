@@ -18,8 +18,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The timers of the engine, which finds this class by its name in {@code META-INF/services}.
- * JRaft's own timers wake up a thousand times a second even if nothing is due; these sleep until a
- * timeout is due.
+ * JRaft's own timers wake up a thousand times a second even if nothing is due; these sleep until a timeout is due. See {@link RestingTimer}.
  */
 @SPI(priority = 1)
 public final class EngineTimers extends DefaultRaftTimerFactory {
@@ -86,18 +85,17 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
 
     /** Makes a follower without a leader retry its pre-vote more often than once per timeout. */
     record LeaderChecks(Timer timer) implements Timer {
-        static final int PER_TIMEOUT = 3;
+        static final int MAX_CHECKS_PER_TIMEOUT = 3;
 
         /**
-         * With a shorter interval, a node whose pre-votes fail would retry too soon for another to
-         * succeed.
+         * The minimum time between pre-votes. With less, a node that cannot win would retry before another node had time to win.
          */
         private static final long MIN_INTERVAL_MILLIS = 250;
 
         @Override
         public Timeout newTimeout(TimerTask check, long delay, TimeUnit unit) {
             long millis = unit.toMillis(delay);
-            long checks = Math.max(1, Math.min(PER_TIMEOUT, millis / MIN_INTERVAL_MILLIS));
+            long checks = Math.max(1, Math.min(MAX_CHECKS_PER_TIMEOUT, millis / MIN_INTERVAL_MILLIS));
             return timer.newTimeout(check, millis / checks, TimeUnit.MILLISECONDS);
         }
 
@@ -108,9 +106,9 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
     }
 
     /**
-     * Makes a leader ignore a late check of its quorum. The leader steps down if no majority has
+     * Makes a leader skip a quorum check whose timer fires late. In a quorum check, the leader steps down if no majority has
      * responded recently. But if the check comes late, this process was paused, and the responses
-     * may still be unread: the next check decides.
+     * may still be unread, so the decision is left to the next check.
      */
     record QuorumChecks(Timer timer, LongSupplier nanoTime) implements Timer {
         static final Duration MAX_LATENESS = Duration.ofMillis(100);

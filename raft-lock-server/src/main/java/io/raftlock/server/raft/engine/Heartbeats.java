@@ -8,9 +8,7 @@ public final class Heartbeats {
     private Heartbeats() {}
 
     /**
-     * Whether the request is a heartbeat. The engine treats a request with no entries but an empty
-     * data field as a probe for the end of the follower's log, and probes must stay in order with
-     * entries.
+     * Whether the request is a heartbeat. A heartbeat has no entries and no data field. If the data field is present but empty, the request is instead a probe for the end of the follower's log, and must not be reordered with requests that carry entries.
      */
     public static boolean isHeartbeat(Message request) {
         return request instanceof AppendEntriesRequest append

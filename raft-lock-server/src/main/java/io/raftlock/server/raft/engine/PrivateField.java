@@ -19,7 +19,7 @@ record PrivateField(Object owner, Field field) {
     }
 
     /** Returns a field of this field's current value. */
-    PrivateField then(String name) {
+    PrivateField nestedField(String name) {
         return of(get(), name);
     }
 

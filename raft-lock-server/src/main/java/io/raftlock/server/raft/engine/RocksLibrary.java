@@ -32,7 +32,7 @@ final class RocksLibrary {
     /** The name prefix of a copy's directory. The process id and a random number follow. */
     private static final String PREFIX = Disks.SCRATCH_PREFIX + "rocksdb-";
 
-    private static final Pattern NAME = Pattern.compile(Pattern.quote(PREFIX) + "(\\d{1,18})-.*");
+    private static final Pattern COPY_NAME_PATTERN = Pattern.compile(Pattern.quote(PREFIX) + "(\\d{1,18})-.*");
 
     private RocksLibrary() {}
 
@@ -77,7 +77,7 @@ final class RocksLibrary {
     static void deleteLeftovers(Path directory) {
         try (DirectoryStream<Path> copies = Files.newDirectoryStream(directory, PREFIX + "*")) {
             for (Path copy : copies) {
-                Matcher name = NAME.matcher(String.valueOf(copy.getFileName()));
+                Matcher name = COPY_NAME_PATTERN.matcher(String.valueOf(copy.getFileName()));
                 if (name.matches()
                         && Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS)
                         && !isOtherProcess(Long.parseLong(name.group(1)))) {
@@ -90,8 +90,7 @@ final class RocksLibrary {
     }
 
     /**
-     * Whether another live process has this id. The current process may have reused a dead one's
-     * id, and is safe to exclude because its loaded copy cannot be deleted.
+     * Whether another live process has this id. A copy with the current process's id may be left over from a dead process with the same id. Trying to delete it is safe, because Windows refuses to delete the copy that is loaded.
      */
     private static boolean isOtherProcess(long pid) {
         return pid != ProcessHandle.current().pid() && ProcessHandle.of(pid).isPresent();

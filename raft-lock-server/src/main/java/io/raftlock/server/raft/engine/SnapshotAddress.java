@@ -10,7 +10,7 @@ public final class SnapshotAddress {
     private SnapshotAddress() {}
 
     /** Returns the URI of the snapshot in a form that the engine can parse. */
-    static String parseable(String uri) {
+    static String escape(String uri) {
         int begin = uri.indexOf('[');
         int end = uri.indexOf(']');
         return begin < 0 || end < begin
@@ -20,7 +20,7 @@ public final class SnapshotAddress {
                         + uri.substring(end);
     }
 
-    /** Restores the colons in an address that the engine has parsed. */
+    /** Returns the real address, by restoring the colons in an escaped address that the engine has parsed. */
     public static Endpoint real(Endpoint parsed) {
         String host = parsed.getIp();
         return host.startsWith("[") && host.indexOf('_') > 0

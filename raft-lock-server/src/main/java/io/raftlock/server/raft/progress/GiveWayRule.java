@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides when a node yields leadership: its work has been pending for too long, and voters with
- * much shorter delays form a majority without it. Reads no clock.
+ * Decides when a slow leader gives way, that is, hands leadership over to another voter. It does so when its <i>delay</i> (the age of its pending work) is too long, and other voters with much shorter delays form a majority. Reads no clock.
  *
  * <p>Some causes, such as low bandwidth on all links, affect whichever node leads. Each handover
  * therefore quadruples the tolerated delay on all nodes, until a leader has been healthy for a
@@ -19,18 +18,16 @@ final class GiveWayRule {
      */
     static final long TOLERATED_DELAY_MILLIS = 2_000;
 
-    private static final int MAX_HANDOVERS = 4;
+    private static final int MAX_COUNTED_HANDOVERS = 4;
     private static final int MIN_DELAY_RATIO = 4;
     private static final long MAX_REPORT_AGE_MILLIS = 1_500;
     private static final long RECOVERY_MILLIS = 3_000;
 
+/** The number of handovers in the cluster since it last had a healthy leader. */
     private int handovers;
     private long lastUnhealthyMillis;
 
-    /**
-     * Whether this node has proved healthy since its election, which makes its peers' handover
-     * counts stale.
-     */
+    /** Whether this node leads and has proved healthy since its election. If so, it ignores the handover counts that its peers report, as they are out of date. */
     private boolean isProvenLeader;
 
     int handovers() {
@@ -79,7 +76,7 @@ final class GiveWayRule {
     }
 
     /** Records that this node has yielded leadership. */
-    void gaveWay() {
-        handovers = Math.min(handovers + 1, MAX_HANDOVERS);
+    void recordHandover() {
+        handovers = Math.min(handovers + 1, MAX_COUNTED_HANDOVERS);
     }
 }

@@ -4,13 +4,13 @@ import io.raftlock.server.raft.progress.Delay.Stage;
 
 import java.util.List;
 
-/** Derives the age of a node's pending work from samples. An idle node has none. */
+/** Derives the age of a node's pending work from samples. An idle node has no pending work, and so no delay. */
 final class PendingWork {
 
-    private final Timeline unsynced = new Timeline();
-    private final Timeline uncommitted = new Timeline();
-    private final StallTimer unapplied = new StallTimer();
-    private final StallTimer unappended = new StallTimer();
+    private final Timeline unsyncedEntries = new Timeline();
+    private final Timeline uncommittedEntries = new Timeline();
+    private final StallTimer applyStall = new StallTimer();
+    private final StallTimer appendStall = new StallTimer();
     private final SlowCommits slowCommits = new SlowCommits();
 
     /**
@@ -21,7 +21,7 @@ final class PendingWork {
         private long stalledPosition = -1;
         private long sinceMillis;
 
-        long age(boolean hasWork, long position, long nowMillis) {
+        long stalledMillis(boolean hasWork, long position, long nowMillis) {
             if (!hasWork || position != stalledPosition) {
                 stalledPosition = hasWork ? position : -1;
                 sinceMillis = nowMillis;
@@ -36,27 +36,29 @@ final class PendingWork {
      * @param blockedMillis how long a task posted to a serving thread has been waiting to run
      */
     Delay delay(Sample sample, long blockedMillis, long nowMillis) {
+        // Only a leader waits for commits, so treat a follower's whole log as committed.
         long commitIndex = sample.isLeader() ? sample.committed() : sample.appended();
         boolean awaitsAppend = sample.hasProposals() && sample.applied() >= sample.appended();
-        long commitMillis = uncommitted.backlogAge(commitIndex, sample.appended(), nowMillis);
+        long commitMillis = uncommittedEntries.backlogAge(commitIndex, sample.appended(), nowMillis);
         slowCommits.observe(commitIndex, commitMillis, nowMillis);
         List<Delay> delays =
                 List.of(
                         new Delay(
                                 Stage.SYNC,
-                                unsynced.backlogAge(sample.synced(), sample.appended(), nowMillis)),
+                                unsyncedEntries.backlogAge(sample.synced(), sample.appended(), nowMillis)),
                         new Delay(
                                 Stage.APPLY,
-                                unapplied.age(
+                                applyStall.stalledMillis(
                                         sample.applied() < sample.committed(),
                                         sample.applied(),
                                         nowMillis)),
                         new Delay(Stage.SERVE, blockedMillis),
                         new Delay(
                                 Stage.APPEND,
-                                unappended.age(awaitsAppend, sample.appended(), nowMillis)),
+                                appendStall.stalledMillis(awaitsAppend, sample.appended(), nowMillis)),
                         new Delay(Stage.COMMIT, commitMillis));
         long longestMillis = delays.stream().mapToLong(Delay::millis).max().orElseThrow();
+        // A stalled stage delays the later ones, so blame the first stage with a comparable delay.
         Delay cause =
                 delays.stream()
                         .filter(delay -> delay.millis() >= longestMillis / 2)
@@ -67,6 +69,6 @@ final class PendingWork {
 
     /** Returns how long commits have been slow enough for requests to time out. */
     long slowForMillis() {
-        return slowCommits.lastedMillis();
+        return slowCommits.slowPeriodMillis();
     }
 }

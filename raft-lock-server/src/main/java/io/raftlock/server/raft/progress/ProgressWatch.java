@@ -35,16 +35,16 @@ public final class ProgressWatch {
      */
     private static final long MAX_STEP_MILLIS = 500;
 
-    /** How long a leader that gives way waits for a leadership transfer before it goes silent. */
+    /** How long a leader that gives way waits for a leadership transfer before it withdraws, that is, stops sending heartbeats and entries. */
     private static final long TRANSFER_MILLIS = 400;
 
-    /** How long a leader that gives way stays silent after its followers' election timeout. */
+    /** How long a leader that gives way stays withdrawn after its followers' election timeout has expired. */
     private static final long ELECTION_MILLIS = 2_200;
 
     private final String nodeId;
     private final WatchedNode node;
     private final PeerPings pings;
-    private final List<ThreadProbe> threads;
+    private final List<ThreadProbe> threadProbes;
     private final PendingWork work = new PendingWork();
     private final GiveWayRule rule = new GiveWayRule();
     private final Timeline clusterTimeline = new Timeline();
@@ -67,11 +67,11 @@ public final class ProgressWatch {
         this.nodeId = nodeId;
         this.node = node;
         this.pings = pings;
-        threads = node.servingThreads().stream().map(ThreadProbe::new).toList();
+        threadProbes = node.servingThreads().stream().map(ThreadProbe::new).toList();
         lastCheckNanos = nowNanos;
     }
 
-    /** Returns why the leader cannot grant locks, or empty if it can or there is none. */
+    /** Returns the obstacle that keeps the leader from granting locks, or an empty string if there is no obstacle or no leader. */
     public String obstacle() {
         return obstacle;
     }
@@ -82,7 +82,7 @@ public final class ProgressWatch {
     }
 
     /**
-     * Returns the leader reported by peers if this node is too slow to track it, or else an empty
+     * Returns the leader reported by peers if this node is too slow to notice leader changes itself, or else an empty
      * string.
      */
     public String reportedLeader() {
@@ -96,7 +96,7 @@ public final class ProgressWatch {
         lastCheckNanos = nowNanos;
         Sample sample = node.sample();
         long blockedMillis =
-                threads.stream()
+                threadProbes.stream()
                         .mapToLong(thread -> thread.blockedMillis(sample.isLeader(), nowMillis))
                         .max()
                         .orElse(0);
@@ -110,6 +110,7 @@ public final class ProgressWatch {
 
         PeerReport ownReport = report(sample, delay);
         pings.publish(ownReport);
+        // Ping more often while work is delayed, since choosing a successor needs fresh reports.
         pings.setUrgent(delay.millis() >= 2 * INTERVAL_MILLIS);
         List<Voter> reachableVoters = new ArrayList<>(others);
         reachableVoters.add(new Voter(nodeId, 0, Optional.of(ownReport)));
@@ -117,7 +118,7 @@ public final class ProgressWatch {
         boolean isSlow =
                 delay.millis() >= GiveWayRule.TOLERATED_DELAY_MILLIS
                         || laggingVoters.contains(nodeId);
-        reportedLeader = isSlow ? leaderNamedBy(others) : "";
+        reportedLeader = isSlow ? leaderReportedBy(others) : "";
     }
 
     private List<Voter> reachablePeers(Map<String, Endpoint> voters, long nowNanos) {
@@ -134,13 +135,13 @@ public final class ProgressWatch {
 
     /**
      * Yields leadership if there is a successor. A transfer needs a working engine and an
-     * up-to-date successor, so as a fallback the leader goes silent for long enough to allow an
-     * election. A follower that would have to yield does not run for election in the first place.
+     * up-to-date successor, so as a fallback the leader withdraws for long enough to allow an
+     * election. A follower that is too slow to lead also withdraws, which keeps it from running for election.
      */
     private void giveWay(boolean isLeader, Delay delay, Optional<String> successor) {
         if (isLeader && successor.isPresent() && nowMillis >= withdrawUntilMillis) {
             LOG.warn("gives up leadership: {}", delay.describe());
-            rule.gaveWay();
+            rule.recordHandover();
             withdrawFromMillis = nowMillis;
             if (delay.stage() != Delay.Stage.COMMIT) {
                 node.transferTo(successor.get());
@@ -178,14 +179,14 @@ public final class ProgressWatch {
         return new PeerReport(
                 sample.isLeader(),
                 sample.position(),
-                recentDelays.with(delay.millis()),
+                recentDelays.addAndGetPeak(delay.millis()),
                 rule.handovers(),
                 stall.isPresent(),
                 node.leaderId(),
                 sample.isLeader() ? reason : "");
     }
 
-    private String leaderNamedBy(List<Voter> others) {
+    private String leaderReportedBy(List<Voter> others) {
         return others.stream()
                 .max(Comparator.comparingLong(Voter::position))
                 .flatMap(Voter::report)
@@ -195,7 +196,7 @@ public final class ProgressWatch {
     }
 
     private void updateHealth(List<Voter> reachableVoters) {
-        clusterTimeline.reach(
+        clusterTimeline.recordLastIndex(
                 reachableVoters.stream().mapToLong(Voter::position).max().orElseThrow(), nowMillis);
         laggingVoters =
                 reachableVoters.stream().filter(this::isBehind).map(Voter::id).sorted().toList();

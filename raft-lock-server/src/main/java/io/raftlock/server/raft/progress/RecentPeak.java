@@ -10,12 +10,12 @@ final class RecentPeak {
     private static final int SAMPLES = 10;
 
     private final long[] samples = new long[SAMPLES];
-    private int next;
+    private int nextSlot;
 
     /** Adds a sample, and returns the peak. */
-    long with(long sample) {
-        samples[next] = sample;
-        next = (next + 1) % SAMPLES;
+    long addAndGetPeak(long sample) {
+        samples[nextSlot] = sample;
+        nextSlot = (nextSlot + 1) % SAMPLES;
         return Arrays.stream(samples).max().orElseThrow();
     }
 }

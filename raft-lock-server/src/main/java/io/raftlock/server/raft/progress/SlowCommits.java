@@ -1,14 +1,10 @@
 package io.raftlock.server.raft.progress;
 
 /**
- * Measures how long commits have been slower than the client timeout. The log still advances then,
- * but mostly with retries, and clients may never receive their grants.
+ * Measures how long commits have been slower than the client timeout. During such a period the log still advances, but mostly with retries, and clients may never receive their grants.
  */
 final class SlowCommits {
-    /**
-     * Just below the time after which a client abandons a silent leader (a sixth of its TTL, 1.7 s
-     * by default), because sampling underestimates delays.
-     */
+    /** The commit time that counts as slow. A client abandons a silent leader after a sixth of its session's TTL, 1.7 s by default. This threshold is a little lower, because sampling underestimates delays. */
     private static final long SLOW_MILLIS = 1_400;
 
     /**
@@ -25,20 +21,20 @@ final class SlowCommits {
 
     /** Records the commit index and the age of the oldest uncommitted entry. */
     void observe(long commitIndex, long ageMillis, long nowMillis) {
-        boolean wasQuick =
-                recentAges.with(ageMillis) < SLOW_MILLIS / 2 && commitIndex != lastCommitIndex;
+        boolean sawFastCommit =
+                recentAges.addAndGetPeak(ageMillis) < SLOW_MILLIS / 2 && commitIndex != lastCommitIndex;
         lastCommitIndex = commitIndex;
         if (ageMillis >= SLOW_MILLIS) {
             slowSinceMillis = isSlow ? slowSinceMillis : nowMillis - ageMillis;
             lastSlowMillis = nowMillis;
             isSlow = true;
-        } else if (wasQuick || nowMillis - lastSlowMillis > LINGER_MILLIS) {
+        } else if (sawFastCommit || nowMillis - lastSlowMillis > LINGER_MILLIS) {
             isSlow = false;
         }
     }
 
     /** Returns the length of the current slow period, or 0 if commits are not slow. */
-    long lastedMillis() {
+    long slowPeriodMillis() {
         return isSlow ? lastSlowMillis - slowSinceMillis : 0;
     }
 }

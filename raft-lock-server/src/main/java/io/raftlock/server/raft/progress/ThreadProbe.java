@@ -9,7 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
  */
 final class ThreadProbe {
     private final Executor thread;
-    private volatile boolean isWaiting;
+    private volatile boolean isTaskPending;
     private long postedMillis;
 
     ThreadProbe(Executor thread) {
@@ -21,16 +21,16 @@ final class ThreadProbe {
      * followers' threads can sleep.
      */
     long blockedMillis(boolean isLeader, long nowMillis) {
-        if (isWaiting) {
+        if (isTaskPending) {
             return nowMillis - postedMillis;
         }
         if (isLeader) {
-            isWaiting = true;
+            isTaskPending = true;
             postedMillis = nowMillis;
             try {
-                thread.execute(() -> isWaiting = false);
+                thread.execute(() -> isTaskPending = false);
             } catch (RejectedExecutionException stopping) {
-                isWaiting = false;
+                isTaskPending = false;
             }
         }
         return 0;

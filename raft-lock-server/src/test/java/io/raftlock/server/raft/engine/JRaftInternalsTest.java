@@ -110,7 +110,7 @@ class JRaftInternalsTest {
                         + constants(ThreadId.class);
         assertThat(warnings)
                 .as("ElectionNoise")
-                .contains(ElectionNoise.ORDINARY)
+                .contains(ElectionNoise.ROUTINE_WARNINGS)
                 .contains(ElectionNoise.UNREACHABLE)
                 .contains(ElectionNoise.TERM_NOT_BEGUN, ElectionNoise.STEPPED_DOWN);
     }

@@ -55,7 +55,7 @@ class GiveWayRuleTest {
         assertThat(rule.successor(7_999, others, 3)).isEmpty();
         assertThat(rule.successor(8_000, others, 3)).isPresent();
 
-        rule.gaveWay();
+        rule.recordHandover();
         assertThat(rule.successor(31_999, others, 3)).isEmpty();
     }
 
