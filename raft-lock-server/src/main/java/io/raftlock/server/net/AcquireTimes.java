@@ -30,6 +30,7 @@ final class AcquireTimes {
         latencyObserver = observer;
     }
 
+    /** Reports the latency of an immediate grant, or records the arrival of a queued acquire. */
     void answered(Request.Acquire acquire, Outcome outcome, long arrivalNanos) {
         if (outcome instanceof Outcome.Granted) {
             latencyObserver.accept(clock.nanos() - arrivalNanos);
@@ -48,8 +49,7 @@ final class AcquireTimes {
     }
 
     /**
-     * Returns the cluster time at which this leader first received a waiting acquire, or 0 if it
-     * never did.
+     * Returns the cluster time at which this leader first received a waiting acquire, or 0 if that time is unknown.
      *
      * @param clockMillis the current cluster time
      */

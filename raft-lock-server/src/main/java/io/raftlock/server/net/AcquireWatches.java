@@ -13,10 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/**
- * The acquires that {@link UncollectedAcquires} tracks, indexed by session and by deadline. Guarded
- * by the monitor of the owning {@code UncollectedAcquires}.
- */
+/** The HTTP acquires that the leader watches in order to cancel them if their callers go away, indexed by session and by cancellation deadline. Guarded by the monitor of the owning {@link UncollectedAcquires}. */
 final class AcquireWatches {
     record AcquireId(SessionId session, long number) {
         static final Comparator<AcquireId> ORDER =
@@ -38,14 +35,11 @@ final class AcquireWatches {
         final AcquireId key;
         Visibility visibility;
 
-        /**
-         * Whether the acquire keeps its place for the reconnect grace period after its caller
-         * leaves.
-         */
+        /** Whether the acquire is kept for the reconnect grace period after its caller disconnects, so that a retry can resume it. */
         boolean hasReconnectGrace = true;
 
         /**
-         * The gateways at which a caller is waiting. There can be several while a retry overlaps an
+         * The connections of the HTTP gateways at which a caller is waiting for this acquire. There can be several while a retry overlaps an
          * earlier attempt.
          */
         private final List<ClientConnection> gateways = new ArrayList<>(1);
@@ -88,8 +82,7 @@ final class AcquireWatches {
     }
 
     /**
-     * Returns the watch for the key, creating it if absent. The caller must set the deadline of a
-     * new watch.
+     * Returns the watch for the key, creating it if absent. A new watch must then be passed to {@link #setDeadline}.
      */
     Watch add(AcquireId key, Visibility visibility) {
         return byKey.computeIfAbsent(key, any -> new Watch(key, visibility));
@@ -113,6 +106,7 @@ final class AcquireWatches {
         byDeadline.removeIf(filter);
     }
 
+    /** Returns the most overdue watch, or null if no deadline has passed. */
     @Nullable Watch firstDue(long nowNanos) {
         return byDeadline.isEmpty() || nowNanos - byDeadline.first().deadlineNanos < 0
                 ? null

@@ -36,10 +36,10 @@ final class AdministrativeRequests {
     private static final int MAX_USER_PAGE_BYTES = 60_000;
 
     /** The size counted for each user and each right, in addition to its name or prefix. */
-    private static final int FIXED_BYTES = 5;
+    private static final int ITEM_OVERHEAD_BYTES = 5;
 
     /**
-     * The maximum number of quotas in a response. They fit in one frame even with the longest
+     * The maximum number of quotas in a response. This many fit in one frame even with the longest
      * names.
      */
     private static final int MAX_QUOTAS_PER_PAGE = 50;
@@ -94,7 +94,7 @@ final class AdministrativeRequests {
                 () ->
                         RefusalText.mayNot(
                                 from.caller().name(),
-                                mayFree(from.caller(), name)
+                                mayForceRelease(from.caller(), name)
                                         ? "free the locks that are held together with"
                                         : "free",
                                 List.of(name));
@@ -120,7 +120,7 @@ final class AdministrativeRequests {
                                 caller.name(),
                                 "delete",
                                 delete.names().stream()
-                                        .filter(name -> !mayFree(caller, name))
+                                        .filter(name -> !mayForceRelease(caller, name))
                                         .toList());
         authorize(from, frame, delete.names(), denialMessage, call -> call.delete(delete));
     }
@@ -144,16 +144,16 @@ final class AdministrativeRequests {
         boolean hasRight =
                 affectedLocks.isEmpty()
                         ? permissions.allows(caller, Right.Action.ADMINISTER, "")
-                        : affectedLocks.stream().allMatch(name -> mayFree(caller, name));
+                        : affectedLocks.stream().allMatch(name -> mayForceRelease(caller, name));
         if (hasRight) {
             handler.accept(new Call(from, callId, caller.name()));
             return;
         }
         String secret = ((Request.Administrative) frame.request()).secret();
-        Response.Refused objection = administration.objectionTo(secret);
+        Response.Refused refusal = administration.objectionTo(secret);
         boolean reliesOnCredentials = secret.isEmpty() && caller.hasCredentials();
-        if (objection == null) {
-            handler.accept(new Call(from, callId, Permissions.BY_SECRET.name()));
+        if (refusal == null) {
+            handler.accept(new Call(from, callId, Permissions.ADMIN_SECRET_USER.name()));
         } else if ((reliesOnCredentials || !affectedLocks.isEmpty()) && !log.isLeading()) {
             // Only the leader is sure to have the current rights.
             from.send(callId, answers.notLeader());
@@ -162,11 +162,11 @@ final class AdministrativeRequests {
                     callId,
                     permissions.denied(
                             caller,
-                            reliesOnCredentials ? denialMessage.get() : objection.message()));
+                            reliesOnCredentials ? denialMessage.get() : refusal.message()));
         }
     }
 
-    private boolean mayFree(Caller caller, LockName name) {
+    private boolean mayForceRelease(Caller caller, LockName name) {
         return permissions.allows(caller, Right.Action.FREE, name.value());
     }
 
@@ -190,7 +190,7 @@ final class AdministrativeRequests {
          * @param action a past-tense description for the audit log
          */
         void propose(Command command, String action) {
-            if (!canPropose(command)) {
+            if (!checkCanPropose(command)) {
                 return;
             }
             log.propose(
@@ -250,8 +250,7 @@ final class AdministrativeRequests {
         }
 
         /**
-         * Raises the log format if all members are reachable and support it. A member that is down
-         * may restart with the old release, whatever it last reported.
+         * Raises the log format if all members are reachable and support the new format. The last report of an unreachable member cannot be trusted, because that member may restart with the old release.
          */
         private void raiseFormat(int newestFormat, Response cluster) {
             List<String> unreachableIds =
@@ -281,11 +280,11 @@ final class AdministrativeRequests {
         }
 
         void listUsers(Request.ListUsers list) {
-            answer(log.isLeading() ? users(list.after()) : answers.notLeader());
+            answer(log.isLeading() ? userPage(list.after()) : answers.notLeader());
         }
 
         void listQuotas(Request.ListQuotas list) {
-            answer(log.isLeading() ? quotas(list.skip(), from.version()) : answers.notLeader());
+            answer(log.isLeading() ? quotaPage(list.skip(), from.version()) : answers.notLeader());
         }
 
         void endSession(Request.EndSession end) {
@@ -314,7 +313,7 @@ final class AdministrativeRequests {
                                 ErrorCode.MALFORMED,
                                 "a request must delete from 1 to %d names"
                                         .formatted(ProtocolLimits.MAX_NAMES_PER_DELETE)));
-            } else if (canPropose(new Command.ForceDelete(names.get(0)))) {
+            } else if (checkCanPropose(new Command.ForceDelete(names.get(0)))) {
                 ForcedDelete.propose(
                         log,
                         names,
@@ -339,13 +338,13 @@ final class AdministrativeRequests {
         }
 
         /** Returns whether the command can be proposed, and sends a refusal if not. */
-        private boolean canPropose(Command command) {
-            Response objection =
+        private boolean checkCanPropose(Command command) {
+            Response refusal =
                     log.isLeading() ? format.objectionTo(command) : answers.notLeader();
-            if (objection != null) {
-                answer(objection);
+            if (refusal != null) {
+                answer(refusal);
             }
-            return objection == null;
+            return refusal == null;
         }
 
         private void answer(Response response) {
@@ -360,7 +359,7 @@ final class AdministrativeRequests {
     /**
      * Returns a page of quotas, omitting those that the client's protocol version cannot decode.
      */
-    private Response quotas(int skip, int version) {
+    private Response quotaPage(int skip, int version) {
         List<QuotaUsage> replicatedUsage =
                 log.read(
                         state ->
@@ -384,7 +383,7 @@ final class AdministrativeRequests {
     }
 
     /** Returns as many users after the given name as fit in one response. */
-    private Response.Users users(String after) {
+    private Response.Users userPage(String after) {
         List<Response.User> users = new ArrayList<>();
         int bytes = 0;
         for (User user : log.read(state -> state.access().after(after, MAX_USERS_PER_PAGE))) {
@@ -398,9 +397,9 @@ final class AdministrativeRequests {
     }
 
     private static int size(User user) {
-        int size = FIXED_BYTES + user.name().getBytes(StandardCharsets.UTF_8).length;
+        int size = ITEM_OVERHEAD_BYTES + user.name().getBytes(StandardCharsets.UTF_8).length;
         for (Right right : user.rights()) {
-            size += FIXED_BYTES + right.prefix().getBytes(StandardCharsets.UTF_8).length;
+            size += ITEM_OVERHEAD_BYTES + right.prefix().getBytes(StandardCharsets.UTF_8).length;
         }
         return size;
     }

@@ -24,21 +24,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** The one place that turns outcomes into responses. For use by any thread. */
+/** Builds and sends the responses to clients. Command outcomes are turned into responses only here. For use by any thread. */
 final class Answers {
     private final NodeFacts facts;
     private final ReplicatedLog log;
     private final NodeClock clock;
     private final PendingFlushes flushes;
-    private final UncollectedAcquires uncollected;
+    private final UncollectedAcquires uncollectedAcquires;
 
     Answers(
             NodeFacts facts,
             ReplicatedLog log,
             NodeClock clock,
             PendingFlushes flushes,
-            UncollectedAcquires uncollected) {
-        this.uncollected = uncollected;
+            UncollectedAcquires uncollectedAcquires) {
+        this.uncollectedAcquires = uncollectedAcquires;
         this.facts = facts;
         this.log = log;
         this.clock = clock;
@@ -49,14 +49,11 @@ final class Answers {
         return clock;
     }
 
-    UncollectedAcquires uncollected() {
-        return uncollected;
+    UncollectedAcquires uncollectedAcquires() {
+        return uncollectedAcquires;
     }
 
-    /**
-     * Responds with a verdict. The response to an applied command waits for the next flush; any
-     * other is sent immediately.
-     */
+    /** Sends the result of a proposed command. If the command was applied, the response waits for the next flush; otherwise it is sent immediately. */
     void answer(ClientConnection to, long callId, long number, Verdict verdict) {
         switch (verdict.kind()) {
             case DONE -> {
@@ -96,15 +93,15 @@ final class Answers {
     private Response keptAlive(
             ClientConnection to, LockStateMachine state, Request.KeepAlive request) {
         List<Response.Grant> grants = new ArrayList<>();
-        List<Long> goneNumbers = new ArrayList<>();
+        List<Long> endedAcquireNumbers = new ArrayList<>();
         for (long number : request.pending()) {
-            ClaimState claim = uncollected.polled(to, state, request.session(), number);
+            ClaimState claim = uncollectedAcquires.recordPoll(to, state, request.session(), number);
             if (claim instanceof ClaimState.Holding holding) {
                 grants.add(
                         new Response.Grant(
                                 number, holding.hold().token(), holding.hold().deadlineMillis()));
             } else if (claim instanceof ClaimState.Gone) {
-                goneNumbers.add(number);
+                endedAcquireNumbers.add(number);
             }
         }
         long clockMillis = clock.clusterMillis();
@@ -112,23 +109,21 @@ final class Answers {
         boolean isVersion1 = OlderVersions.isVersion1(to);
         for (Recall recall : recalls(state, request, clockMillis)) {
             if (recall.isEnforced() && isVersion1) {
-                // A version 1 client looks for its waits in goneNumbers, but not for its holds.
+                // The hold was released by force. A version 1 client checks endedAcquireNumbers
+                // only for waiting acquires, so it needs a separate push.
                 Response ended =
                         new Response.HoldEnded(recall.number(), recall.token(), EndReason.FORCED);
                 to.add(new ResponseFrame(ResponseFrame.PUSH, ended));
             } else if (recall.isEnforced()) {
-                goneNumbers.add(recall.number());
+                endedAcquireNumbers.add(recall.number());
             } else if (!isVersion1) {
                 recallResponses.add(recall(recall, ""));
             }
         }
-        return new Response.KeptAlive(clockMillis, grants, goneNumbers, recallResponses);
+        return new Response.KeptAlive(clockMillis, grants, endedAcquireNumbers, recallResponses);
     }
 
-    /**
-     * Returns a page of the session's recalls, plus the recalls of any holds that an HTTP caller
-     * has listed in the keep-alive.
-     */
+    /** Returns the recalls (requests to give up a hold) for a keep-alive response: one page of the session's recalls, plus those for any holds that an HTTP caller listed in the keep-alive. */
     private Set<Recall> recalls(
             LockStateMachine state, Request.KeepAlive request, long clockMillis) {
         Set<Recall> recalls =
@@ -163,10 +158,10 @@ final class Answers {
         if (pendingRecalls.size() <= pageSize || OlderVersions.isVersion1(to)) {
             return;
         }
-        for (int from = 0; from < pendingRecalls.size(); from += pageSize) {
+        for (int pageStart = 0; pageStart < pendingRecalls.size(); pageStart += pageSize) {
             for (Recall recall :
                     pendingRecalls.subList(
-                            from, Math.min(pendingRecalls.size(), from + pageSize))) {
+                            pageStart, Math.min(pendingRecalls.size(), pageStart + pageSize))) {
                 to.add(new ResponseFrame(ResponseFrame.PUSH, recall(recall, "")));
             }
             to.flushNow();
@@ -207,9 +202,9 @@ final class Answers {
         };
     }
 
-    Response granted(long number, long token, long deadlineMillis, SpareTokens spare) {
+    Response granted(long number, long token, long deadlineMillis, SpareTokens spareTokens) {
         return new Response.Granted(
-                new Response.Grant(number, token, deadlineMillis, spare.first(), spare.count()),
+                new Response.Grant(number, token, deadlineMillis, spareTokens.first(), spareTokens.count()),
                 clock.clusterMillis());
     }
 

@@ -24,7 +24,7 @@ final class AuditLog {
      * The number of names counted separately. Further names share one counter, because
      * unauthenticated callers can choose any name.
      */
-    private static final int MAX_NAMES = 100;
+    private static final int MAX_COUNTED_NAMES = 100;
 
     private static final String OVERFLOW_KEY = "";
 
@@ -57,7 +57,7 @@ final class AuditLog {
             minuteStartNanos = nowNanos;
             denialsByName.clear();
         }
-        boolean hasOwnCounter = denialsByName.containsKey(name) || denialsByName.size() < MAX_NAMES;
+        boolean hasOwnCounter = denialsByName.containsKey(name) || denialsByName.size() < MAX_COUNTED_NAMES;
         return denialsByName.merge(hasOwnCounter ? name : OVERFLOW_KEY, 1, Integer::sum);
     }
 }

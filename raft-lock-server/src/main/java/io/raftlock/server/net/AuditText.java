@@ -27,8 +27,7 @@ final class AuditText {
     }
 
     /**
-     * Describes what a request to the {@link Administration} did, or returns empty if it is not
-     * audited.
+     * Describes what a request to the {@link Administration} did, or returns empty if the request is not audited.
      */
     static Optional<String> of(Request request, Response response) {
         if (request instanceof Request.ChangeMembership change
@@ -49,6 +48,7 @@ final class AuditText {
         return Optional.empty();
     }
 
+    /** Formats an optional reason as a suffix for an audit message. */
     static String because(String reason) {
         return reason.isEmpty() ? "" : ": " + reason;
     }

@@ -22,11 +22,11 @@ public interface ClientChannel {
     /** Writes the queued frames on the calling thread. */
     void flushNow();
 
-    /** Returns the number of responses written, excluding pushes. The count may wrap around. */
+    /** Returns the number of responses written, excluding pushes (unsolicited messages). The count may wrap around. */
     int answersWritten();
 
     /**
-     * Schedules the task on the event loop. It does not run if the node stops first.
+     * Schedules the task on the event loop. The task does not run if the node stops first.
      *
      * @return an action that cancels the task
      */

@@ -28,17 +28,16 @@ public final class ClientConnection {
     /** The delay before closing a refused connection, so that the refusal can arrive. */
     private static final long CLOSE_DELAY_MILLIS = 1_000;
 
-    /**
-     * How long a client whose session has expired has to open another before it is disconnected.
-     */
+    /** The time allowed for a client to replace an expired session before its connection is closed. */
     private static final long REOPEN_TIMEOUT_MILLIS = 2_000;
 
-    private record Attachment(SessionId session, SessionLine line) {}
+    private record Attachment(SessionId session, SessionPresence presence) {}
 
     private final RequestRouter router;
     private final ClientChannel channel;
     private final NodeClock clock;
     private final Runnable onBusyRefusal;
+    /** Called when the caller authenticates or attaches to a session. */
     private final Runnable onIdentified;
 
     /** Set by the first frame, before any request is routed. */
@@ -80,7 +79,7 @@ public final class ClientConnection {
         return version;
     }
 
-    /** Schedules the task on the event loop. It does not run if the node stops first. */
+    /** Schedules the task on the event loop. The task does not run if the node stops first. */
     void schedule(Runnable task, long delayMillis) {
         channel.schedule(task, delayMillis);
     }
@@ -117,18 +116,18 @@ public final class ClientConnection {
     }
 
     /** Attaches this connection to the session, replacing any previous attachment. */
-    void attached(SessionId session, SessionLine line) {
+    void attachTo(SessionId session, SessionPresence presence) {
         onIdentified.run();
         Attachment previous = attachment;
-        attachment = new Attachment(session, line);
-        if (previous != null && previous.line() != line) {
+        attachment = new Attachment(session, presence);
+        if (previous != null && previous.presence() != presence) {
             // Pushes carry no session id, so the client would attribute the old session's pushes to
             // the new session.
-            previous.line().disconnect(this);
+            previous.presence().disconnect(this);
         }
         if (isClosed) {
             // The connection was closed while the new session was being committed.
-            line.disconnect(this);
+            presence.disconnect(this);
         }
     }
 
@@ -136,7 +135,7 @@ public final class ClientConnection {
         return isClosed;
     }
 
-    void detached() {
+    void detach() {
         attachment = null;
     }
 
@@ -164,7 +163,7 @@ public final class ClientConnection {
 
     /** Detaches the session and redirects the client, because this node is no longer the leader. */
     void leaderLost(String leaderAddress) {
-        detached();
+        detach();
         send(ResponseFrame.PUSH, new Response.NotLeader(leaderAddress));
     }
 
@@ -177,7 +176,7 @@ public final class ClientConnection {
         isClosed = true;
         Attachment last = attachment;
         if (last != null) {
-            last.line().disconnect(this);
+            last.presence().disconnect(this);
         }
         router.closed(this);
     }
@@ -191,7 +190,7 @@ public final class ClientConnection {
         wasActiveSinceIdleCheck = true;
         Attachment current = attachment;
         if (current != null) {
-            current.line().messageReceived(this, clock.leaderNanos());
+            current.presence().messageReceived(this, clock.leaderNanos());
         }
         int inFlight = ++requestsReceived - channel.answersWritten();
         if (frame.unsupportedField() != 0) {
@@ -215,7 +214,7 @@ public final class ClientConnection {
         send(frame.callId(), new Response.Refused(code, message));
     }
 
-    /** Called when all requests received so far have been read. */
+    /** Signals that all available requests have been read, so that their buffered commands are appended to the log. */
     public void allRead() {
         router.allRead();
     }
@@ -234,9 +233,9 @@ public final class ClientConnection {
             if (router.isAuthenticated(caller)) {
                 onIdentified.run();
             }
-            Response objection = router.objectionTo(caller);
-            send(frame.callId(), objection == null ? router.welcome(version) : objection);
-            if (objection != null) {
+            Response refusal = router.objectionTo(caller);
+            send(frame.callId(), refusal == null ? router.welcome(version) : refusal);
+            if (refusal != null) {
                 schedule(this::close, CLOSE_DELAY_MILLIS);
             }
         } else {
@@ -265,8 +264,8 @@ public final class ClientConnection {
         Attachment current = attachment;
         boolean hasSession =
                 current != null
-                        && current.line().connection() == this
-                        && router.isOpen(current.session(), current.line());
+                        && current.presence().connection() == this
+                        && router.isOpen(current.session(), current.presence());
         if (!wasActiveSinceIdleCheck && !hasSession) {
             close();
         } else {

@@ -25,11 +25,11 @@ import java.util.function.Function;
 /** Carries a {@link ClientConnection} over a Netty channel. Owned by the channel's event loop. */
 final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
     /** Closes connections of the client port, and logs the reason. */
-    static final ConnectionLog CLOSED = new ConnectionLog("client port");
+    static final ConnectionLog CONNECTION_LOG = new ConnectionLog("client port");
 
     private final Function<ClientChannel, ClientConnection> connectionFactory;
     private @Nullable ClientConnection connection;
-    private boolean isBroken;
+    private boolean hasFailed;
 
     ClientHandler(Function<ClientChannel, ClientConnection> connectionFactory) {
         this.connectionFactory = connectionFactory;
@@ -49,7 +49,7 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, RequestFrame frame) {
-        if (connection != null && !isBroken) {
+        if (connection != null && !hasFailed) {
             connection.received(frame);
         }
     }
@@ -64,10 +64,10 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (isBroken) {
+        if (hasFailed) {
             return;
         }
-        isBroken = true;
+        hasFailed = true;
         Throwable reason =
                 cause instanceof DecoderException && cause.getCause() != null
                         ? cause.getCause()
@@ -83,7 +83,7 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
             // Not logged: this happens whenever a client dies.
             ctx.close();
         } else {
-            CLOSED.close(ctx.channel(), cause.toString());
+            CONNECTION_LOG.close(ctx.channel(), cause.toString());
         }
     }
 
@@ -97,7 +97,7 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
             connection.add(new ResponseFrame(ResponseFrame.PUSH, refusal));
             connection.flushNow();
         }
-        CLOSED.close(ctx.channel(), message);
+        CONNECTION_LOG.close(ctx.channel(), message);
     }
 
     private static final class NettyChannel implements ClientChannel {

@@ -37,7 +37,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ClientListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListener.class);
 
-    /** Reading requests is cheap: more threads would only mean fewer requests per wake-up. */
+    /** The number of event loops. Reading requests is cheap, so more threads would only mean fewer requests per wake-up. */
     private static final int IO_THREADS =
             Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
@@ -45,7 +45,7 @@ public final class ClientListener implements AutoCloseable {
      * How many excess connections may wait for a refusal at once. Further ones are closed without a
      * response.
      */
-    static final int MAX_REFUSING = 64;
+    static final int MAX_PENDING_REFUSALS = 64;
 
     private static final WriteBufferWaterMark RESPONSE_WATER_MARK =
             new WriteBufferWaterMark(128 << 10, 256 << 10);
@@ -75,7 +75,7 @@ public final class ClientListener implements AutoCloseable {
         this.tls = tls;
         limit =
                 new ConnectionLimit(
-                        maxConnections, ClientHandler.CLOSED, FileDescriptors.Use.CLIENT::admit);
+                        maxConnections, ClientHandler.CONNECTION_LOG, FileDescriptors.Use.CLIENT::admit);
         loops = Sockets.loops(IO_THREADS, "client-io");
     }
 
@@ -140,7 +140,7 @@ public final class ClientListener implements AutoCloseable {
     }
 
     /**
-     * Serves an in-process connection on behalf of a gateway's caller. Must be called on the
+     * Adopts an in-process channel that a gateway opened for one of its callers, and serves it like an accepted connection. Must be called on the
      * channel's event loop, before the channel is active.
      *
      * @param certificateName the common name of the caller's verified certificate, or empty
@@ -158,7 +158,7 @@ public final class ClientListener implements AutoCloseable {
         } else if (limit.admit(channel, nowNanos)) {
             addHandlers(
                     channel,
-                    new Backpressure(ClientHandler.CLOSED),
+                    new Backpressure(ClientHandler.CONNECTION_LOG),
                     new ClientHandler(
                             clientChannel ->
                                     currentFrontEnd.open(
@@ -175,8 +175,8 @@ public final class ClientListener implements AutoCloseable {
                         channel,
                         new FirstRequestTimeout(),
                         isAtLimit
-                                ? RefusedConnection.beyondLimit(maxConnections)
-                                : RefusedConnection.withoutDescriptors());
+                                ? RefusedConnection.connectionLimitReached(maxConnections)
+                                : RefusedConnection.outOfFileDescriptors());
             } else {
                 channel.close();
             }
@@ -184,19 +184,19 @@ public final class ClientListener implements AutoCloseable {
     }
 
     /**
-     * Reserves one of the {@link #MAX_REFUSING} slots until the connection closes, or returns false
+     * Reserves one of the {@link #MAX_PENDING_REFUSALS} slots until the connection closes, or returns false
      * if none is free.
      */
     private boolean tryReserveRefusalSlot(Channel channel) {
-        if (pendingRefusals.getAndUpdate(count -> Math.min(count + 1, MAX_REFUSING))
-                == MAX_REFUSING) {
+        if (pendingRefusals.getAndUpdate(count -> Math.min(count + 1, MAX_PENDING_REFUSALS))
+                == MAX_PENDING_REFUSALS) {
             return false;
         }
         channel.closeFuture().addListener(closed -> pendingRefusals.decrementAndGet());
         return true;
     }
 
-    private void addHandlers(Channel channel, ChannelHandler guard, ChannelHandler connection) {
+    private void addHandlers(Channel channel, ChannelHandler stallGuard, ChannelHandler requestHandler) {
         ChannelPipeline pipeline = channel.pipeline();
         if (!channel.hasAttr(Origin.FORWARDED)) {
             pipeline.addLast(
@@ -205,12 +205,12 @@ public final class ClientListener implements AutoCloseable {
                             : tls.entrance(
                                     plainPipeline ->
                                             plainPipeline.replace(
-                                                    connection,
+                                                    requestHandler,
                                                     null,
-                                                    RefusedConnection.withoutTls())));
+                                                    RefusedConnection.tlsRequired())));
         }
         FramePipeline.addServerHandlers(pipeline);
-        pipeline.addLast(guard, connection);
+        pipeline.addLast(stallGuard, requestHandler);
     }
 
     private void warnOfLimit(Channel channel, long nowNanos) {

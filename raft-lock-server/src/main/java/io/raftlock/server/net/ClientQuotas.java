@@ -32,7 +32,7 @@ final class ClientQuotas {
     }
 
     /** The placeholder for connections that are not counted against any client. */
-    private final Client unassigned = new Client("");
+    private final Client noClient = new Client("");
 
     private final Map<String, Client> byName = new HashMap<>();
     private final Map<ClientConnection, Client> byConnection = new ConcurrentHashMap<>();
@@ -43,7 +43,7 @@ final class ClientQuotas {
     }
 
     void opened(ClientConnection connection) {
-        byConnection.put(connection, unassigned);
+        byConnection.put(connection, noClient);
     }
 
     synchronized void closed(ClientConnection connection) {
@@ -51,7 +51,7 @@ final class ClientQuotas {
     }
 
     private void removeConnection(@Nullable Client client) {
-        if (client != null && client != unassigned) {
+        if (client != null && client != noClient) {
             client.connections--;
             if (client.connections == 0) {
                 byName.remove(client.name);
@@ -60,15 +60,14 @@ final class ClientQuotas {
     }
 
     /**
-     * Counts the connection of a new session. Returns null on success, or the reason if it would
-     * exceed the quota.
+     * Counts the connection of a new session against the named client's quota. Returns null on success, or an error message if the quota would be exceeded.
      */
     synchronized @Nullable String admit(ClientConnection connection, String name) {
-        String objection = objectionTo(connection, name);
-        if (objection == null) {
+        String quotaError = connectionQuotaError(connection, name);
+        if (quotaError == null) {
             addConnection(connection, name);
         }
-        return objection;
+        return quotaError;
     }
 
     /**
@@ -84,15 +83,15 @@ final class ClientQuotas {
             @Nullable ClientConnection previousConnection) {
         if (previousConnection != null
                 && previousConnection != connection
-                && objectionTo(connection, name) != null) {
+                && connectionQuotaError(connection, name) != null) {
             previousConnection.close();
         }
         addConnection(connection, name);
     }
 
-    private @Nullable String objectionTo(ClientConnection connection, String name) {
+    private @Nullable String connectionQuotaError(ClientConnection connection, String name) {
         Client client = byName.get(name);
-        return client == of(connection)
+        return client == clientOf(connection)
                 ? null
                 : table.objectionTo(
                         Quota.Scope.CLIENT,
@@ -110,26 +109,25 @@ final class ClientQuotas {
         }
     }
 
-    Client of(ClientConnection connection) {
-        return byConnection.getOrDefault(connection, unassigned);
+    Client clientOf(ClientConnection connection) {
+        return byConnection.getOrDefault(connection, noClient);
     }
 
     /**
-     * Counts an in-flight request. Returns null on success, or the reason if it would exceed the
-     * quota.
+     * Counts an in-flight request. Returns null on success, or an error message if the quota would be exceeded.
      */
     @Nullable String beginRequest(Client client) {
         int requests = client.requests.incrementAndGet();
         QuotaTable quotas = table;
-        String objection =
+        String quotaError =
                 quotas.isEmpty()
                         ? null
                         : quotas.objectionTo(
                                 Quota.Scope.CLIENT, client.name, Quota.Resource.REQUESTS, requests);
-        if (objection != null) {
+        if (quotaError != null) {
             client.requestEnded();
         }
-        return objection;
+        return quotaError;
     }
 
     /** Returns the usage of the quota, or 0 for resources that the state machine counts. */

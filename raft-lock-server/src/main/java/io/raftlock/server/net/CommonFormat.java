@@ -15,10 +15,9 @@ import java.util.concurrent.TimeUnit;
 /** Tracks the newest log format that all members can read. For use by any thread. */
 final class CommonFormat {
     /**
-     * The time allowed for a new leader to learn which formats the members support, which is
-     * unknown when a cluster first starts.
+     * The time allowed for a new leader to learn which formats the members support. Their formats are unknown when a cluster first starts, so during this period clients are told to retry rather than to upgrade the nodes.
      */
-    private static final long DISCOVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long DISCOVERY_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReplicatedLog log;
     private final NodeClock clock;
@@ -34,7 +33,7 @@ final class CommonFormat {
     CommonFormat(ReplicatedLog log, NodeClock clock) {
         this.log = log;
         this.clock = clock;
-        leaderSinceNanos = clock.nanos() - DISCOVERY_NANOS;
+        leaderSinceNanos = clock.nanos() - DISCOVERY_PERIOD_NANOS;
     }
 
     void leaderStarted() {
@@ -58,7 +57,7 @@ final class CommonFormat {
         if (supports(format)) {
             return null;
         }
-        return clock.nanos() - leaderSinceNanos < DISCOVERY_NANOS
+        return clock.nanos() - leaderSinceNanos < DISCOVERY_PERIOD_NANOS
                 ? new Response.Refused(ErrorCode.BUSY, RefusalText.FORMAT_UNKNOWN)
                 : new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, RefusalText.NODE_TOO_OLD);
     }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /** The sessions connected to this node while it is the leader. For use by any thread. */
 final class ConnectedSessions implements LastHeard {
     private final NodeClock clock;
-    private final Map<SessionId, SessionLine> lines = new ConcurrentHashMap<>();
+    private final Map<SessionId, SessionPresence> presences = new ConcurrentHashMap<>();
 
     ConnectedSessions(NodeClock clock) {
         this.clock = clock;
@@ -27,36 +27,36 @@ final class ConnectedSessions implements LastHeard {
 
     @Override
     public OptionalLong lastHeardNanos(SessionId session) {
-        SessionLine line = lines.get(session);
-        return line == null ? OptionalLong.empty() : OptionalLong.of(line.lastHeardNanos());
+        SessionPresence presence = presences.get(session);
+        return presence == null ? OptionalLong.empty() : OptionalLong.of(presence.lastHeardNanos());
     }
 
     /** Attaches the session to the connection, replacing its previous connection. */
-    SessionLine attach(SessionId session, ClientConnection connection) {
+    SessionPresence attach(SessionId session, ClientConnection connection) {
         long leaderNanos = clock.leaderNanos();
-        return lines.compute(
+        return presences.compute(
                 session,
-                (id, line) -> {
-                    if (line == null) {
-                        return new SessionLine(connection, leaderNanos);
+                (id, presence) -> {
+                    if (presence == null) {
+                        return new SessionPresence(connection, leaderNanos);
                     }
-                    line.connect(connection, leaderNanos);
-                    return line;
+                    presence.connect(connection, leaderNanos);
+                    return presence;
                 });
     }
 
     /**
-     * Returns whether the given {@link SessionLine} is still current. It is discarded when the
+     * Returns whether the given {@link SessionPresence} is still current. It is discarded when the
      * session ends or this node steps down.
      */
-    boolean isOpen(SessionId session, SessionLine line) {
-        return lines.get(session) == line;
+    boolean isOpen(SessionId session, SessionPresence presence) {
+        return presences.get(session) == presence;
     }
 
-    /** Forgets a session that has ended. If it expired, its connection may be dead. */
+    /** Forgets a session that has ended. If the session expired, its client may be dead, so its connection is closed unless a new session is attached soon. */
     void ended(SessionId session, EndReason reason) {
-        SessionLine line = lines.remove(session);
-        ClientConnection connection = line == null ? null : line.connection();
+        SessionPresence presence = presences.remove(session);
+        ClientConnection connection = presence == null ? null : presence.connection();
         if (connection != null && reason == EndReason.SESSION_EXPIRED) {
             connection.sessionExpired(session);
         }
@@ -67,23 +67,23 @@ final class ConnectedSessions implements LastHeard {
      * keep-alives.
      */
     void clear() {
-        lines.clear();
+        presences.clear();
     }
 
     /** Returns how long the session has been silent, or {@link SessionSummary#NOT_HEARD}. */
     long silentMillis(SessionId session) {
-        SessionLine line = lines.get(session);
-        return line == null
+        SessionPresence presence = presences.get(session);
+        return presence == null
                 ? SessionSummary.NOT_HEARD
                 : Math.max(
                         0,
-                        TimeUnit.NANOSECONDS.toMillis(clock.leaderNanos() - line.lastHeardNanos()));
+                        TimeUnit.NANOSECONDS.toMillis(clock.leaderNanos() - presence.lastHeardNanos()));
     }
 
     /** Returns the connection that gets the session's pushes, or null. */
     @Nullable ClientConnection connectionOf(SessionId session) {
-        SessionLine line = lines.get(session);
-        return line == null ? null : line.connection();
+        SessionPresence presence = presences.get(session);
+        return presence == null ? null : presence.connection();
     }
 
     /** Adds a push for the next flush of the session's connection, if it has one. */
@@ -96,7 +96,7 @@ final class ConnectedSessions implements LastHeard {
     }
 
     /**
-     * Queues a recall if the session has a connection whose protocol version supports recalls.
+     * Queues a recall (a request to give up a hold) if the session has a connection whose protocol version supports recalls.
      *
      * @param flush flushes the connection, immediately or as part of a batch
      */

@@ -18,11 +18,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * Defers non-blocking acquires ("tries") of cached locks. Only the caching client knows whether
- * such a lock is in use, so a try is proposed once that client has responded to a recall (a request
- * to give the lock up), or after a timeout. For use by any thread.
- */
+/** Defers non-blocking acquires ("tries") of cached locks. For use by any thread. <p>A client keeps holding a cached lock between uses, so only that client knows whether the lock is in use. The leader therefore recalls the lock (asks the client to give it up), and proposes the try once the client has responded or a timeout has elapsed. */
 final class DeferredTries {
     static final long MAX_WAIT_MILLIS = 1_000;
 
@@ -64,7 +60,7 @@ final class DeferredTries {
             Request.Numbered request,
             List<LockName> names,
             Runnable proposeAction) {
-        // Register the try inside the read, so that it cannot miss a release of the cached holds.
+        // Register the try while reading the state, so that no release of a cached hold is missed.
         Try attempt =
                 log.read(
                                 state ->

@@ -44,12 +44,12 @@ final class ForcedDelete {
     static void propose(
             ReplicatedLog log,
             List<LockName> names,
-            UnaryOperator<Command> attribution,
+            UnaryOperator<Command> addAttribution,
             Consumer<Result> listener) {
         ForcedDelete deletion = new ForcedDelete(names.size(), listener);
         for (LockName name : names) {
             log.offer(
-                    attribution.apply(new Command.ForceDelete(name)),
+                    addAttribution.apply(new Command.ForceDelete(name)),
                     verdict -> deletion.recordVerdict(name, verdict));
         }
         log.appendOffered();

@@ -64,7 +64,7 @@ public final class FrontEnd {
         return connection;
     }
 
-    /** Pushes a notice to the affected client. */
+    /** Pushes a state machine event, such as a grant to a waiter, to the affected client. */
     void deliver(Notice notice) {
         switch (notice.kind()) {
             case SESSION_STARTED -> {}
@@ -149,17 +149,16 @@ public final class FrontEnd {
      * of its own.
      */
     void leaderStarted(long term) {
-        uncollected.lead(term);
+        uncollected.leaderStarted(term);
     }
 
     /**
-     * Cancels the acquires that HTTP callers have abandoned. Called on each turn of the tick
-     * thread.
+     * Cancels the acquires that HTTP callers have abandoned. Called periodically on the tick thread.
      *
      * @return whether more cancellations are due
      */
     boolean tick() {
-        uncollected.expire(router.locks()::cancelled);
+        uncollected.cancelOverdue(router.locks()::cancelled);
         return uncollected.isAnyDue();
     }
 
@@ -173,7 +172,7 @@ public final class FrontEnd {
         // Order matters: a client that attaches concurrently either finds its session cleared or is
         // detached afterwards.
         sessions.clear();
-        uncollected.follow();
+        uncollected.leaderStopped();
         router.leaderLost();
         router.locks().times().clear();
     }

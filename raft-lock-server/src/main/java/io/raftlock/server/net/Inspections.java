@@ -29,7 +29,7 @@ final class Inspections {
     private final Permissions permissions;
     private final Administration administration;
     private final Answers answers;
-    private final AcquireTimes times;
+    private final AcquireTimes acquireTimes;
     private volatile LongConsumer listReadObserver = nanos -> {};
     private volatile HistorySource history = HistorySource.NONE;
 
@@ -39,13 +39,13 @@ final class Inspections {
             Permissions permissions,
             Administration administration,
             Answers answers,
-            AcquireTimes times) {
+            AcquireTimes acquireTimes) {
         this.log = log;
         this.clock = clock;
         this.permissions = permissions;
         this.administration = administration;
         this.answers = answers;
-        this.times = times;
+        this.acquireTimes = acquireTimes;
     }
 
     void reportTo(LongConsumer observer) {
@@ -61,7 +61,7 @@ final class Inspections {
                 confirmed -> {
                     if (confirmed) {
                         Response response =
-                                queryAsCaller(from, frame.request(), query, same -> same);
+                                queryAsCaller(from, frame.request(), query, refusal -> refusal);
                         from.send(answers.fromState(frame, state -> response));
                     } else {
                         from.send(frame.callId(), answers.notLeader());
@@ -73,10 +73,7 @@ final class Inspections {
         history = source;
     }
 
-    /**
-     * Answers from the history. A follower does so only to fill gaps in the leader's history, and
-     * only while it hears from the leader, so that its copy of the rights is recent.
-     */
+    /** Serves a query about past holds. A follower serves such queries only to fill gaps in the leader's history. It must be in contact with the leader, so that its copy of the users' rights is recent. */
     void history(ClientConnection from, RequestFrame frame) {
         Request request = frame.request();
         Consumer<Boolean> serve =
@@ -102,6 +99,7 @@ final class Inspections {
         }
     }
 
+    /** Authenticates the caller, and runs the query on the state that the caller may inspect. */
     private <T> T queryAsCaller(
             ClientConnection from,
             Request request,
@@ -109,10 +107,10 @@ final class Inspections {
             Function<Response, T> wrapRefusal) {
         Caller caller = from.caller();
         if (request instanceof Request.Inspection inspection && !inspection.secret().isEmpty()) {
-            Response.Refused objection = administration.objectionTo(inspection.secret());
-            return objection == null
-                    ? query.apply(new View(from, Permissions.BY_SECRET, request))
-                    : wrapRefusal.apply(permissions.denied(caller, objection.message()));
+            Response.Refused refusal = administration.objectionTo(inspection.secret());
+            return refusal == null
+                    ? query.apply(new View(from, Permissions.ADMIN_SECRET_USER, request))
+                    : wrapRefusal.apply(permissions.denied(caller, refusal.message()));
         }
         User user = permissions.user(caller);
         return user == null
@@ -155,25 +153,25 @@ final class Inspections {
         }
 
         private CompletableFuture<Response> history(Request request) {
-            Response objection =
+            Response refusal =
                     request instanceof Request.ReadHistory read && !read.query().isPrefix()
-                            ? objectionToName(read.query().name())
+                            ? refusalIfInvalidOrDenied(read.query().name())
                             : null;
-            return objection == null
+            return refusal == null
                     ? history.ask(request, name -> user.may(Right.Action.INSPECT, name))
-                    : CompletableFuture.completedFuture(objection);
+                    : CompletableFuture.completedFuture(refusal);
         }
 
-        private @Nullable Response objectionToName(String name) {
+        private @Nullable Response refusalIfInvalidOrDenied(String name) {
             try {
-                return objectionTo(new LockName(name));
+                return refusalIfDenied(new LockName(name));
             } catch (IllegalArgumentException invalid) {
                 return new Response.Refused(
                         ErrorCode.INVALID_NAME, String.valueOf(invalid.getMessage()));
             }
         }
 
-        private @Nullable Response objectionTo(LockName lock) {
+        private @Nullable Response refusalIfDenied(LockName lock) {
             return user.may(Right.Action.INSPECT, lock.value())
                     ? null
                     : permissions.denied(
@@ -181,14 +179,14 @@ final class Inspections {
         }
 
         private long waitingSince(Claim wait) {
-            return showsWaitTimes ? times.waitingSinceMillis(wait, clockMillis) : 0;
+            return showsWaitTimes ? acquireTimes.waitingSinceMillis(wait, clockMillis) : 0;
         }
 
         private Response describe(LockName lock, Function<LockDescription, Response> description) {
-            Response objection = objectionTo(lock);
-            return objection == null
+            Response refusal = refusalIfDenied(lock);
+            return refusal == null
                     ? log.read(state -> description.apply(new LockDescription(state)))
-                    : objection;
+                    : refusal;
         }
     }
 }

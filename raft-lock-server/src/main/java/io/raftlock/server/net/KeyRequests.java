@@ -47,7 +47,7 @@ final class KeyRequests {
     }
 
     /**
-     * Serves a transaction of which no earlier attempt can have taken effect. If it would change
+     * Serves a transaction whose sender guarantees that no earlier attempt has taken effect. If the transaction would change
      * nothing, as when it tries to acquire a held key, it is answered from a linearizable read.
      * Otherwise it goes through the log.
      */
@@ -65,10 +65,13 @@ final class KeyRequests {
         }
     }
 
+    /** Returns the response if the transaction is still read-only; otherwise schedules its proposal and returns null. */
     private @Nullable Response answerOrPropose(
             ClientConnection from, long callId, Request.Transact request, LockStateMachine state) {
         KeyResult result = resultIfReadOnly(state, request);
         if (result != null) {
+            // Nothing changed, so none of the keys that the transaction tried to acquire was
+            // granted.
             request.transaction().taken().forEach(failedTryObserver);
             return new Response.Transacted(result);
         }
@@ -86,11 +89,11 @@ final class KeyRequests {
     }
 
     void readVersions(ClientConnection from, long callId, Request.ReadVersions request) {
-        // Refuse early, before the client relies on a transaction that the log format does not
-        // support.
-        Response objection = format.objectionTo(Snapshot.NESTING_FORMAT);
-        if (objection != null) {
-            from.send(callId, objection);
+        // Clients read key versions to prepare a transaction. If the log format cannot express that
+        // transaction, refuse now, before the client relies on it.
+        Response refusal = format.objectionTo(Snapshot.NESTING_FORMAT);
+        if (refusal != null) {
+            from.send(callId, refusal);
         } else if (!reads.submit(
                 new ConfirmedReads.Read(from, callId, state -> versions(from, request, state)))) {
             from.send(callId, Answers.refused(ErrorCode.BUSY));

@@ -22,17 +22,17 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Builds the listings that are visible to one user.
+ * Builds the lists of locks, sessions and stored entries that are visible to one user.
  *
  * @param waitingSinceMillis returns when a wait began; see {@link Inventory#withWaitTimes}
- * @param readNanos receives the duration of each read of the state
+ * @param readNanosObserver receives the duration of each read of the state
  */
 record Listing(
         ReplicatedLog log,
         User user,
         long clockMillis,
         ToLongFunction<Claim> waitingSinceMillis,
-        LongConsumer readNanos) {
+        LongConsumer readNanosObserver) {
     /**
      * The maximum number of holders, and of waiters, per lock in the wait graph. One lock then fits
      * in a response even with the longest strings.
@@ -56,6 +56,7 @@ record Listing(
         return new Response.Locks(clockMillis, page.items(), cursor(cursorPrefix, next));
     }
 
+    /** Returns the locks that have waiters, longest queue first. */
     Response waits(Request.DescribeWaits request) {
         Page<LockSummary> page = Page.ofLocks(Integer.MAX_VALUE);
         Predicate<LockName> isVisible = visibleWithPrefix(request.prefix());
@@ -72,6 +73,7 @@ record Listing(
         return new Response.Waits(clockMillis, page.items(), isComplete);
     }
 
+    /** Returns a page of stored entries: latches, resized semaphores and reservations. */
     Response stored(Request.ListStored request) {
         StoredScan scan = new StoredScan(request.most());
         String cursor =
@@ -120,7 +122,7 @@ record Listing(
                 state -> {
                     long startNanos = System.nanoTime();
                     T result = reader.apply(state.inventory().withWaitTimes(waitingSinceMillis));
-                    readNanos.accept(System.nanoTime() - startNanos);
+                    readNanosObserver.accept(System.nanoTime() - startNanos);
                     return result;
                 });
     }

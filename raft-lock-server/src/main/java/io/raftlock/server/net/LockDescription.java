@@ -19,7 +19,7 @@ final class LockDescription {
         this.state = state;
     }
 
-    /** Returns the oldest hold. */
+    /** Describes the lock's oldest hold, or reports that the lock is free. */
     Response holder(LockName name) {
         return state.oldestHold(name)
                 .<Response>map(
@@ -35,9 +35,9 @@ final class LockDescription {
     }
 
     /**
-     * Returns all holds and waits.
+     * Describes as many of the lock's holders and waiters as fit in a response.
      *
-     * @param clockMillis the cluster clock
+     * @param clockMillis the current cluster time
      * @param waitingSinceMillis returns when a wait began; see {@link Inventory#withWaitTimes}
      */
     Response details(LockName name, long clockMillis, ToLongFunction<Claim> waitingSinceMillis) {

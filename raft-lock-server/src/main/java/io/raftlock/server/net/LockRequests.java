@@ -41,22 +41,22 @@ final class LockRequests {
     private final Permissions permissions;
     private final ClientQuotas quotas;
     private final MemoryGuard memory;
-    private final DeferredTries tries;
+    private final DeferredTries deferredTries;
     private final Answers answers;
-    private final UncollectedAcquires uncollected;
+    private final UncollectedAcquires uncollectedAcquires;
     private final NodeClock clock;
     private final AcquireTimes times;
 
     private final KeyLimits keyLimits;
 
-    /** Whether the replicated key limits match this node's configuration. */
+    /** Whether the replicated limits on Redis keys match this node's configuration. */
     private volatile boolean areKeyLimitsSet;
 
     /**
-     * Whether any lock may be cached. If not, non-blocking acquires ("tries") bypass {@link
+     * Whether any lock may be cached, that is, kept by a client between uses. If not, non-blocking acquires ("tries") bypass {@link
      * DeferredTries}, which saves a read of the state.
      */
-    private volatile boolean isAnyCached = true;
+    private volatile boolean mayHaveCachedLocks = true;
 
     LockRequests(
             ReplicatedLog log,
@@ -76,8 +76,8 @@ final class LockRequests {
         this.answers = answers;
         clock = answers.clock();
         times = new AcquireTimes(clock);
-        uncollected = answers.uncollected();
-        tries = new DeferredTries(log, sessions, facts.limits().deferredTries());
+        uncollectedAcquires = answers.uncollectedAcquires();
+        deferredTries = new DeferredTries(log, sessions, facts.limits().deferredTries());
     }
 
     AcquireTimes times() {
@@ -86,12 +86,12 @@ final class LockRequests {
 
     /** Called after entries have been applied, and when this node becomes the leader. */
     void stateChanged() {
-        isAnyCached =
+        mayHaveCachedLocks =
                 log.read(
                         state -> {
                             quotas.setTable(state.quotas().table());
                             memory.observe(state);
-                            tries.resumeReleased(state);
+                            deferredTries.resumeReleased(state);
                             areKeyLimitsSet =
                                     state.keyLimits()
                                             .withLongest(0)
@@ -100,18 +100,19 @@ final class LockRequests {
                         });
     }
 
+    /** Handles a client's report that it cannot give up a cached lock yet because the lock is in use. */
     void inUse(Request.InUse request) {
-        tries.inUse(request.session(), request.name());
+        deferredTries.inUse(request.session(), request.name());
     }
 
     /** Handles a request from a connection that is attached to the request's session. */
     void handle(ClientConnection from, long callId, Request.Numbered request) {
-        Command.Numbered command = withoutUnsupportedTerms(from, Command.of(request));
-        Response.Refused objection = format.objectionTo(command);
-        if (objection != null && objection.code() == ErrorCode.BUSY) {
-            from.send(callId, objection);
-        } else if (objection != null) {
-            refuse(from, callId, command, objection);
+        Command.Numbered command = withoutUnsupportedOptions(from, Command.of(request));
+        Response.Refused refusal = format.objectionTo(command);
+        if (refusal != null && refusal.code() == ErrorCode.BUSY) {
+            from.send(callId, refusal);
+        } else if (refusal != null) {
+            refuse(from, callId, command, refusal);
         } else if (command.request() instanceof Request.Acquire acquire) {
             acquire(from, callId, command, acquire);
         } else if (command.request() instanceof Request.Transact transact) {
@@ -142,7 +143,7 @@ final class LockRequests {
      * Removes the optional features of an acquire that a member or the client is too old to
      * support.
      */
-    private Command.Numbered withoutUnsupportedTerms(
+    private Command.Numbered withoutUnsupportedOptions(
             ClientConnection from, Command.Numbered command) {
         if (!(command.request() instanceof Request.Acquire request)) {
             return command;
@@ -176,7 +177,7 @@ final class LockRequests {
         boolean isOverHttp = HttpNumbers.isAcquire(acquire.number(), acquire.lock());
         if (isOverHttp) {
             Optional<Response> retryResponse =
-                    log.read(state -> uncollected.answerRetry(from, state, acquire, answers));
+                    log.read(state -> uncollectedAcquires.answerRetry(from, state, acquire, answers));
             if (retryResponse.isPresent()) {
                 from.send(callId, retryResponse.get());
                 return;
@@ -186,7 +187,7 @@ final class LockRequests {
         // A request for another kind of lock cannot queue behind a cached mutex, so it is treated
         // as non-blocking.
         boolean isTry = !(acquire.queue() && acquire.lock().mode().equals(LockMode.MUTEX));
-        offerClaim(
+        proposeWithinQuota(
                 from,
                 callId,
                 command,
@@ -194,7 +195,7 @@ final class LockRequests {
                 outcome -> {
                     times.answered(acquire, outcome, arrivalNanos);
                     if (isOverHttp) {
-                        uncollected.applied(from, acquire);
+                        uncollectedAcquires.applied(from, acquire);
                     }
                 });
     }
@@ -206,32 +207,33 @@ final class LockRequests {
             Command.Numbered command,
             List<LockName> keysToAcquire) {
         if (!areKeyLimitsSet) {
-            // The key limits lengthen the restore grace period, so they are set on first use: a
-            // cluster that never serves a Redis key keeps the short period.
+            // The key limits lengthen the restore grace period, so they are set only on first use,
+            // and the client retries. A cluster that never serves a Redis key keeps the short
+            // period.
             int currentFormat = log.read(LockStateMachine::format);
             log.offer(new Command.SetKeyLimits(keyLimits.inFormat(currentFormat)), verdict -> {});
             from.send(callId, Answers.refused(ErrorCode.BUSY));
         } else if (keysToAcquire.isEmpty()) {
             memory.offer(command, verdict -> answer(from, callId, command, verdict));
         } else {
-            offerClaim(from, callId, command, keysToAcquire, outcome -> {});
+            proposeWithinQuota(from, callId, command, keysToAcquire, outcome -> {});
         }
     }
 
     /**
-     * Offers a command that acquires locks, subject to the client's request quota.
+     * Proposes a command that acquires locks, subject to the client's request quota.
      *
      * @param triedLocks the locks that the command does not queue for; if they are cached, the
      *     command is deferred while they are recalled
      * @param onApplied called before the response is sent
      */
-    private void offerClaim(
+    private void proposeWithinQuota(
             ClientConnection from,
             long callId,
             Command.Numbered command,
             List<LockName> triedLocks,
             Consumer<Outcome> onApplied) {
-        ClientQuotas.Client client = quotas.of(from);
+        ClientQuotas.Client client = quotas.clientOf(from);
         String quotaError = quotas.beginRequest(client);
         if (quotaError != null) {
             from.send(callId, new Response.Refused(ErrorCode.BUSY, quotaError));
@@ -245,9 +247,9 @@ final class LockRequests {
                     }
                     answer(from, callId, command, verdict);
                 };
-        if (!isAnyCached || triedLocks.isEmpty()) {
+        if (!mayHaveCachedLocks || triedLocks.isEmpty()) {
             memory.offer(command, answer);
-        } else if (!tries.submit(
+        } else if (!deferredTries.submit(
                 from, command.request(), triedLocks, () -> memory.offer(command, answer))) {
             answer.accept(new Verdict.Busy());
         }
@@ -288,7 +290,7 @@ final class LockRequests {
     /** Called when a cancel has been applied. */
     void cancelled(Request.CancelAcquire cancel) {
         times.waitEnded(cancel.session(), cancel.acquireNumber(), false);
-        uncollected.cancelled(cancel);
+        uncollectedAcquires.cancelled(cancel);
     }
 
     private static boolean needsSpareTokens(Command command) {
@@ -323,14 +325,11 @@ final class LockRequests {
                         : Answers.refused(refused.why()));
     }
 
-    /**
-     * Reads a cached hold's {@link SpareTokens} from the state. Outcomes do not carry them, because
-     * they are assigned at the end of the entry.
-     */
+    /** Reads a cached hold's spare tokens, the fencing tokens with which its client reacquires the lock locally. They are assigned at the end of the log entry, too late to be part of the command's outcome. */
     private SpareTokens spareTokens(Function<LockStateMachine, Optional<SpareTokens>> reader) {
         SpareTokens spareTokens = log.read(reader).orElse(SpareTokens.NONE);
         if (!spareTokens.isEmpty()) {
-            isAnyCached = true;
+            mayHaveCachedLocks = true;
         }
         return spareTokens;
     }

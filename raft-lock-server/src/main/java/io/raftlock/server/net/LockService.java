@@ -11,7 +11,7 @@ import io.raftlock.server.session.SessionTicker;
 import java.util.concurrent.Executor;
 
 /**
- * The part of a node above its log: the front end and the session ticker. It has no thread, socket
+ * Connects the replicated log to the {@link FrontEnd}, which serves clients, and to the {@link SessionTicker}, which expires sessions. This class has no thread, socket
  * or clock of its own, so real, in-memory and simulated nodes all run it. The apply thread delivers
  * log events, and the tick thread calls {@link #turn}.
  */
@@ -65,7 +65,7 @@ public final class LockService implements LogListener {
     }
 
     /**
-     * Runs the work that is due on the tick thread. Returns the delay until the next call, in
+     * Runs one turn of the tick thread's loop, doing the timed work that is due. Returns the delay until the next call, in
      * nanoseconds.
      */
     public long turn(long nowNanos) {

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Refuses commands that would grow the state once it has reached its memory limit. The leader
+ * Enforces the memory limit of the replicated state by refusing commands that would grow a full state. The leader
  * decides before proposing, so the limit is not part of the replicated state. For use by any
  * thread.
  */
@@ -61,7 +61,7 @@ final class MemoryGuard {
     }
 
     /**
-     * Like {@link ReplicatedLog#offer}, but the verdict may come at once, on this thread. A command
+     * Passes the command to {@link ReplicatedLog#offer} if there is room for it. Otherwise the callback may run immediately, on the calling thread. A command
      * with a request number is refused through the log, as {@link Refusals} explains.
      */
     void offer(Command command, Consumer<Verdict> callback) {
@@ -72,15 +72,15 @@ final class MemoryGuard {
         }
         switch (hasRoom() ? Decision.ADMIT : log.read(state -> decide(state, command))) {
             case ADMIT -> admit(command, bytes, callback);
-            case DELAY -> callback.accept(new Verdict.Busy());
+            case RETRY_LATER -> callback.accept(new Verdict.Busy());
             case REFUSE -> refuse(command, callback);
         }
     }
 
     private enum Decision {
         ADMIT,
-        /** Whether there is room depends on the commands still in flight. */
-        DELAY,
+        /** The client must retry, because whether there is room depends on the commands still in flight. */
+        RETRY_LATER,
         REFUSE
     }
 
@@ -94,7 +94,7 @@ final class MemoryGuard {
                 || !(command.request() instanceof Request.TakeUp || state.addsState(command))) {
             return Decision.ADMIT;
         }
-        return state.footprintBytes() < limitBytes ? Decision.DELAY : Decision.REFUSE;
+        return state.footprintBytes() < limitBytes ? Decision.RETRY_LATER : Decision.REFUSE;
     }
 
     private void admit(Command command, long bytes, Consumer<Verdict> callback) {
@@ -113,7 +113,7 @@ final class MemoryGuard {
         if (request != null) {
             log.offer(Refusals.inPlaceOf(request), callback);
         } else {
-            // If another attempt does open the session, that session expires without any locks.
+            // An OpenSession can be refused directly: if another attempt does open the session, that session expires without any locks.
             callback.accept(
                     new Verdict.Done(
                             new Outcome.Refused(ErrorCode.LIMIT_REACHED, RefusalText.MEMORY_FULL)));
@@ -151,7 +151,7 @@ final class MemoryGuard {
             return bytes;
         }
         if (command.request() instanceof Request.TakeUp takeUp) {
-            // The new hold replaces a detached one, so only its metadata adds to the state.
+            // TakeUp acquires a detached lock and replaces its hold, so only the metadata is new.
             return bytes(takeUp.lock().metadata());
         }
         if (command.request() instanceof Request.CountDownWithLifetime countDown) {

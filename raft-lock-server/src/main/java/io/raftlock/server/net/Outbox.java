@@ -17,8 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The outgoing frames of one connection. Any thread may add frames. They are written in one buffer,
- * so that many responses cost one system call. Either the event loop writes them, or the calling
- * thread does, to avoid the cost of waking the loop.
+ * so that many responses cost one system call. {@link #flush} leaves the write to the event loop; {@link #flushNow} writes on the calling thread, which avoids waking the loop.
  */
 final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
@@ -62,7 +61,7 @@ final class Outbox {
     void flush() {
         if (isFlushScheduled.compareAndSet(false, true)) {
             try {
-                channel.eventLoop().execute(this::writeScheduled);
+                channel.eventLoop().execute(this::runScheduledFlush);
             } catch (RejectedExecutionException stopped) {
                 // The node is shutting down and has closed all connections.
                 isFlushScheduled.set(false);
@@ -70,7 +69,7 @@ final class Outbox {
         }
     }
 
-    private void writeScheduled() {
+    private void runScheduledFlush() {
         isFlushScheduled.set(false);
         flushNow();
     }
@@ -96,7 +95,7 @@ final class Outbox {
 
     private void closeOnOverflow() {
         if (hasOverflowed.compareAndSet(false, true)) {
-            ClientHandler.CLOSED.close(channel, "it reads its responses too slowly");
+            ClientHandler.CONNECTION_LOG.close(channel, "it reads its responses too slowly");
         }
     }
 

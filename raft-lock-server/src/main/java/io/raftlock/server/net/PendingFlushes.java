@@ -5,10 +5,7 @@ import java.util.Set;
 
 /** Connections with frames to flush. Owned by the apply thread. */
 final class PendingFlushes {
-    /**
-     * The most connections that the apply thread writes to itself. For more, waking their event
-     * loops is quicker.
-     */
+    /** The maximum number of connections that are flushed directly on the apply thread. Beyond this number, it is faster to wake their event loops. */
     private static final int MAX_INLINE_FLUSHES = 8;
 
     private final Set<ClientConnection> connections = new LinkedHashSet<>();

@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class Permissions {
     /** The user that represents a caller who has presented the {@code admin-secret}. */
-    static final User BY_SECRET = new User(-1, "admin-secret", "", List.of(Right.ADMINISTER_ALL));
+    static final User ADMIN_SECRET_USER = new User(-1, "admin-secret", "", List.of(Right.ADMINISTER_ALL));
 
     private final ReplicatedLog log;
     private final AuditLog audit = new AuditLog();
@@ -58,12 +58,13 @@ final class Permissions {
                         });
     }
 
-    /** Explains why a command was denied. */
+    /** Audits a command that the state machine has denied, and returns the refusal to send. */
     Response denied(Caller caller, Command.Numbered command) {
         String user = log.read(state -> state.userOf(command.request().session()));
         return denied(caller, RefusalText.mayNot(user, "acquire", command.used()));
     }
 
+    /** Audits a denial, and returns the refusal to send. */
     Response.Refused denied(Caller caller, String reason) {
         audit.denied(caller, reason);
         return new Response.Refused(ErrorCode.DENIED, reason);

@@ -16,8 +16,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * Warns about Redlock clients that treat the nodes as independent servers. Such a client sends the
- * same key and value to each node, and never gets a majority. A host has one session per node, so
- * this shows up as the same acquire attempt in two sessions of one host. For use by any thread.
+ * same key and value to each node, and never gets a majority. Each node's Redis port opens its own session for a client host, so the mistake shows up as the same acquire attempt in two sessions of one host. For use by any thread.
  */
 final class RedlockWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RedlockWatch.class);
@@ -31,11 +30,11 @@ final class RedlockWatch {
      */
     private static final int MIN_VALUE_BYTES = 16;
 
-    private record Try(int hash, SessionId session, long atNanos) {}
+    private record AcquireAttempt(int hash, SessionId session, long atNanos) {}
 
     private final ReplicatedLog log;
-    private final AtomicReferenceArray<Try> recentTries = new AtomicReferenceArray<>(SLOTS);
-    private final AtomicReference<Try> lastReportedTry = new AtomicReference<>();
+    private final AtomicReferenceArray<AcquireAttempt> recentAttempts = new AtomicReferenceArray<>(SLOTS);
+    private final AtomicReference<AcquireAttempt> lastReportedAttempt = new AtomicReference<>();
 
     RedlockWatch(ReplicatedLog log) {
         this.log = log;
@@ -48,15 +47,15 @@ final class RedlockWatch {
                     && change.value().length() >= MIN_VALUE_BYTES) {
                 LockName name = request.transaction().keys().get(change.key());
                 int hash = 31 * name.hashCode() + change.value().hashCode();
-                warnIfDuplicate(name, new Try(hash, request.session(), nowNanos));
+                warnIfDuplicate(name, new AcquireAttempt(hash, request.session(), nowNanos));
                 return;
             }
         }
     }
 
-    private void warnIfDuplicate(LockName name, Try current) {
-        Try earlier = recentTries.getAndSet(Math.floorMod(current.hash(), SLOTS), current);
-        Try lastReported = lastReportedTry.get();
+    private void warnIfDuplicate(LockName name, AcquireAttempt current) {
+        AcquireAttempt earlier = recentAttempts.getAndSet(Math.floorMod(current.hash(), SLOTS), current);
+        AcquireAttempt lastReported = lastReportedAttempt.get();
         if (earlier == null
                 || earlier.hash() != current.hash()
                 || earlier.session().equals(current.session())
@@ -66,7 +65,7 @@ final class RedlockWatch {
             return;
         }
         String host = hostOf(current);
-        if (host.equals(hostOf(earlier)) && lastReportedTry.compareAndSet(lastReported, current)) {
+        if (host.equals(hostOf(earlier)) && lastReportedAttempt.compareAndSet(lastReported, current)) {
             LOG.warn(
                     "Redis port: {} sent the key \"{}\" with one value through several nodes. If that is Redlock, it will never get the lock, because the nodes are one store: give it a single client that uses the nodes as Sentinels (see docs/redis.md)",
                     OneLine.of(host),
@@ -74,7 +73,7 @@ final class RedlockWatch {
         }
     }
 
-    private String hostOf(Try attempt) {
+    private String hostOf(AcquireAttempt attempt) {
         return log.read(
                 state ->
                         state.lastCommand(attempt.session()).isPresent()

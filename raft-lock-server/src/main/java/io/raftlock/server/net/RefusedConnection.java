@@ -16,19 +16,19 @@ final class RefusedConnection extends SimpleChannelInboundHandler<RequestFrame> 
         refusal = new Response.Refused(code, reason);
     }
 
-    static RefusedConnection withoutTls() {
+    static RefusedConnection tlsRequired() {
         return new RefusedConnection(
                 ErrorCode.UNSUPPORTED_VERSION,
                 "this node accepts only TLS connections: configure TLS in the client");
     }
 
-    static RefusedConnection withoutDescriptors() {
+    static RefusedConnection outOfFileDescriptors() {
         return new RefusedConnection(
                 ErrorCode.BUSY,
                 "this node has no file descriptors for more connections: close clients, or raise its limit on open files");
     }
 
-    static RefusedConnection beyondLimit(int maxConnections) {
+    static RefusedConnection connectionLimitReached(int maxConnections) {
         return new RefusedConnection(
                 ErrorCode.BUSY,
                 "this node has reached its limits.connections of %d: close clients, or raise it"

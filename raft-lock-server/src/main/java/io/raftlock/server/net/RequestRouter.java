@@ -29,7 +29,7 @@ public final class RequestRouter {
     private final Answers answers;
     private final CommonFormat format;
     private final Permissions permissions;
-    private final SessionCalls calls;
+    private final SessionCalls sessionCalls;
     private final AdministrativeRequests adminRequests;
     private final ClientQuotas quotas = new ClientQuotas();
     private final LockRequests locks;
@@ -55,7 +55,7 @@ public final class RequestRouter {
         this.answers = answers;
         format = new CommonFormat(log, clock);
         permissions = new Permissions(log);
-        calls =
+        sessionCalls =
                 new SessionCalls(
                         facts,
                         log,
@@ -106,9 +106,9 @@ public final class RequestRouter {
         log.appendOffered();
     }
 
-    /** Returns whether this node still tracks the session through the given {@link SessionLine}. */
-    boolean isOpen(SessionId session, SessionLine line) {
-        return sessions.isOpen(session, line);
+    /** Returns whether this node still tracks the session through the given {@link SessionPresence}. */
+    boolean isOpen(SessionId session, SessionPresence presence) {
+        return sessions.isOpen(session, presence);
     }
 
     Response welcome(int version) {
@@ -122,7 +122,7 @@ public final class RequestRouter {
         return permissions.user(caller) != null;
     }
 
-    /** Returns why the caller's credentials are wrong, or null. */
+    /** Returns a refusal if the caller's credentials are known to be invalid, or null otherwise. */
     Response.@Nullable Refused objectionTo(Caller caller) {
         return permissions.objectionTo(caller);
     }
@@ -141,6 +141,7 @@ public final class RequestRouter {
     }
 
     private void announceLeader(String leader) {
+        // A pushed NotLeader carries the leader's address, even if the leader is this node.
         Response response = new Response.NotLeader(leader);
         List.copyOf(connections)
                 .forEach(connection -> connection.send(ResponseFrame.PUSH, response));
@@ -173,47 +174,47 @@ public final class RequestRouter {
                     from.send(callId, new Response.RedisPort(facts.redisAddress()));
             case DESCRIBE_EXPOSURE -> from.send(callId, new Response.Exposure(facts.exposure()));
 
-            // The leader serves sessions.
+            // Session and lock requests, served only by the leader.
             case OPEN_SESSION ->
                     onLeader(
                             from,
                             callId,
-                            () -> calls.openSession(from, callId, (Request.OpenSession) request));
+                            () -> sessionCalls.openSession(from, callId, (Request.OpenSession) request));
             case ATTACH ->
                     onLeader(
                             from,
                             callId,
-                            () -> calls.attach(from, callId, (Request.Attach) request));
+                            () -> sessionCalls.attach(from, callId, (Request.Attach) request));
             case CLOSE_SESSION ->
                     onLeader(
                             from,
                             callId,
-                            () -> calls.closeSession(from, callId, (Request.CloseSession) request));
+                            () -> sessionCalls.closeSession(from, callId, (Request.CloseSession) request));
             case GIVE_UP_SESSION -> {
                 Request.CloseSession close = ((Request.GiveUpSession) request).close();
-                onLeader(from, callId, () -> calls.giveUpSession(from, callId, close));
+                onLeader(from, callId, () -> sessionCalls.giveUpSession(from, callId, close));
             }
             case KEEP_ALIVE ->
                     onLeader(
                             from,
                             callId,
-                            () -> calls.keepAlive(from, frame, (Request.KeepAlive) request));
+                            () -> sessionCalls.keepAlive(from, frame, (Request.KeepAlive) request));
             case FIRST_ATTEMPT -> {
                 Request.Transact transact = ((Request.FirstAttempt) request).request();
                 if (checkLeader(from, callId)
-                        && calls.checkAttached(from, callId, transact.session())) {
+                        && sessionCalls.checkAttached(from, callId, transact.session())) {
                     keys.firstAttempt(from, callId, transact);
                 }
             }
             case READ_VERSIONS -> {
                 Request.ReadVersions read = (Request.ReadVersions) request;
                 if (checkLeader(from, callId)
-                        && calls.checkAttached(from, callId, read.session())) {
+                        && sessionCalls.checkAttached(from, callId, read.session())) {
                     keys.readVersions(from, callId, read);
                 }
             }
-            case IN_USE -> inUse(from, callId, (Request.InUse) request);
-            case CALLER_LEFT -> callerLeft(from, callId, (Request.CallerLeft) request);
+            case IN_USE -> routeInUse(from, callId, (Request.InUse) request);
+            case CALLER_LEFT -> routeCallerLeft(from, callId, (Request.CallerLeft) request);
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
                     CANCEL_ACQUIRE,
@@ -230,7 +231,7 @@ public final class RequestRouter {
                     RENEW_TOKENS ->
                     routeNumbered(from, callId, (Request.Numbered) request);
 
-            // The leader shows what the caller may inspect.
+            // Queries, whose results are limited to what the caller may inspect.
             case DESCRIBE ->
                     inspect(from, frame, view -> view.holder(((Request.Describe) request).name()));
             case DESCRIBE_LOCK ->
@@ -311,21 +312,21 @@ public final class RequestRouter {
     }
 
     private void routeNumbered(ClientConnection from, long callId, Request.Numbered request) {
-        if (checkLeader(from, callId) && calls.checkAttached(from, callId, request.session())) {
+        if (checkLeader(from, callId) && sessionCalls.checkAttached(from, callId, request.session())) {
             locks.handle(from, callId, request);
         }
     }
 
-    private void inUse(ClientConnection from, long callId, Request.InUse request) {
-        if (checkLeader(from, callId) && calls.checkAttached(from, callId, request.session())) {
+    private void routeInUse(ClientConnection from, long callId, Request.InUse request) {
+        if (checkLeader(from, callId) && sessionCalls.checkAttached(from, callId, request.session())) {
             locks.inUse(request);
             from.send(callId, new Response.Done());
         }
     }
 
-    private void callerLeft(ClientConnection from, long callId, Request.CallerLeft request) {
-        if (checkLeader(from, callId) && calls.checkAttached(from, callId, request.session())) {
-            answers.uncollected().callerLeft(from, request);
+    private void routeCallerLeft(ClientConnection from, long callId, Request.CallerLeft request) {
+        if (checkLeader(from, callId) && sessionCalls.checkAttached(from, callId, request.session())) {
+            answers.uncollectedAcquires().callerLeft(from, request);
             from.send(callId, new Response.Done());
         }
     }

@@ -72,7 +72,7 @@ final class SessionCalls {
         }
         User user = permissions.user(from.caller());
         if (user == null) {
-            deny(from, callId);
+            refuseUnauthenticated(from, callId);
             return;
         }
         String client = log.read(state -> state.access().clientName(user.id(), request.metadata()));
@@ -84,17 +84,17 @@ final class SessionCalls {
         Command command =
                 new Command.OpenSession(
                         request.secret(), request.ttlMillis(), request.metadata(), user.id());
-        memory.offer(command, verdict -> answerOpened(from, callId, verdict));
+        memory.offer(command, verdict -> answerOpenSession(from, callId, verdict));
         log.appendOffered();
     }
 
-    private void answerOpened(ClientConnection from, long callId, Verdict verdict) {
+    private void answerOpenSession(ClientConnection from, long callId, Verdict verdict) {
         Outcome outcome = verdict instanceof Verdict.Done done ? done.outcome() : null;
         if (outcome instanceof Outcome.SessionOpened opened) {
             attach(from, opened.session());
         }
         if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.DENIED) {
-            deny(from, callId);
+            refuseUnauthenticated(from, callId);
         } else if (outcome instanceof Outcome.Refused refused
                 && refused.code() == ErrorCode.LIMIT_REACHED) {
             from.send(callId, OlderVersions.sessionLimitRefusal(from, refused.detail()));
@@ -103,7 +103,7 @@ final class SessionCalls {
         }
     }
 
-    private void deny(ClientConnection from, long callId) {
+    private void refuseUnauthenticated(ClientConnection from, long callId) {
         from.send(callId, permissions.denied(from.caller(), from.caller().authenticationFailure()));
     }
 
@@ -111,9 +111,10 @@ final class SessionCalls {
         if (log.read(state -> state.isSecretWrong(request.session(), request.secret()))) {
             from.send(callId, permissions.denied(from.caller(), RefusalText.of(ErrorCode.DENIED)));
         } else if (log.read(state -> state.lastCommand(request.session()).isPresent())) {
+            // Only an open session has a last command.
             confirmAttach(from, callId, request.session());
         } else {
-            // A newer leader may know the session, so confirm leadership first.
+            // A newer leader may know the session. Use a keep-alive to confirm leadership before reporting the session as expired.
             keepAlives.ask(
                     request.session(),
                     reply(from, callId, request.session(), () -> attach(from, callId, request)));
@@ -132,17 +133,16 @@ final class SessionCalls {
     }
 
     /**
-     * Attaches the connection to the session. Returns false if this node has stepped down in the
-     * meantime: it has cleared its sessions, so traffic on this connection would not renew the
+     * Attaches the connection to the session. Returns false if this node has stepped down in the meantime. Stepping down clears the connected sessions, so traffic on this connection would not renew the
      * session.
      */
     private boolean attach(ClientConnection from, SessionId session) {
-        SessionLine line = sessions.attach(session, from);
-        from.attached(session, line);
+        SessionPresence line = sessions.attach(session, from);
+        from.attachTo(session, line);
         if (sessions.isOpen(session, line)) {
             return true;
         }
-        from.detached();
+        from.detach();
         return false;
     }
 

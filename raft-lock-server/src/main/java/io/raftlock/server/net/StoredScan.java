@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Fills one page of latches, resized semaphores and reservations. They are sorted by name, so the
- * scan visits only the prefixes that the user may inspect, and its cursor reveals no other name.
+ * Fills one page of stored entries: latches, resized semaphores and reservations (holds without a session). The entries are sorted by name, which lets the scan visit only the prefixes that the user may inspect. The cursor therefore never reveals a name that is hidden from the user.
  */
 final class StoredScan {
     private final Page<StoredSummary> page;
@@ -36,7 +35,7 @@ final class StoredScan {
         for (String candidate : visiblePrefixes(user, prefix)) {
             currentPrefix = candidate;
             isPastPrefix = false;
-            String start = before(candidate);
+            String start = cursorBefore(candidate);
             Optional<String> next = Optional.of(cursor.compareTo(start) > 0 ? cursor : start);
             while (next.isPresent() && !isPastPrefix && !isFull) {
                 next = readAfter.apply(next.get());
@@ -89,7 +88,7 @@ final class StoredScan {
     }
 
     /** Returns a string that sorts just before all names with the prefix. */
-    private static String before(String prefix) {
+    private static String cursorBefore(String prefix) {
         int last = prefix.length() - 1;
         if (last < 0 || prefix.charAt(last) == 0) {
             return prefix;

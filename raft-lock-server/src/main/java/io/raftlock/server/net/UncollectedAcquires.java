@@ -36,17 +36,12 @@ import java.util.function.LongSupplier;
 /**
  * Tracks HTTP acquires that are still waiting, or whose grant is uncollected. A grant is
  * <i>collected</i> when a gateway records in the log that it is passing the grant to a caller. The
- * leader cancels an acquire that no gateway polls within the {@linkplain #GRACE_NANOS reconnect
+ * leader cancels an acquire that no gateway polls within the {@linkplain #RECONNECT_GRACE_NANOS reconnect
  * grace period}.
  *
- * <p>For use by any thread. This object's monitor may be taken inside a read of the state, but is
- * never held when starting a read.
+ * <p>For use by any thread. Lock order: start a read of the state before taking this object's monitor, never the reverse.
  *
- * <p>A collected grant must never be cancelled. Collecting and cancelling both use the acquire's
- * {@linkplain HttpNumbers#spare spare number}, so the log decides the race regardless of timing. If
- * the session has since made so many requests that the state no longer remembers the spare number,
- * the leader decides alone: it cancels only an acquire that it saw waiting and never reported as
- * granted, hides the grant from then on, and proposes only in its own term.
+ * <p>A collected grant must never be cancelled. The commands that collect and cancel share one request number, the acquire's {@linkplain HttpNumbers#spare spare number}, so only the first of them in the log takes effect. <p>After many later requests in the session, the state no longer remembers whether the spare number was used. The leader then follows three rules instead: <ul><li>It cancels only an acquire that it saw waiting and never reported as granted. <li>From then on, it hides any grant of that acquire from keep-alives. <li>It proposes the cancel only in its own term. </ul>
  *
  * <p>When an uncollected grant is cancelled, the session's other acquires of that lock lose their
  * reconnect grace period. Otherwise a caller that keeps disconnecting and sending new acquires
@@ -54,13 +49,13 @@ import java.util.function.LongSupplier;
  */
 final class UncollectedAcquires {
     /** The reconnect grace period: how long an acquire is kept without being polled. */
-    static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long RECONNECT_GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * The reconnect grace period after a failover. It is longer because callers and gateways may
      * still be waiting for the old leader.
      */
-    static final long FAILOVER_GRACE_NANOS = 2 * GRACE_NANOS;
+    static final long FAILOVER_RECONNECT_GRACE_NANOS = 2 * RECONNECT_GRACE_NANOS;
 
     private static final int MAX_CHECKS_PER_TURN = 1_000;
     private static final long NOT_LEADING = -1;
@@ -78,11 +73,11 @@ final class UncollectedAcquires {
     }
 
     /** Starts tracking the uncollected acquires left by earlier leaders. */
-    void lead(long term) {
-        log.read(state -> takeOver(term, state));
+    void leaderStarted(long term) {
+        log.read(state -> watchInheritedAcquires(term, state));
     }
 
-    private synchronized int takeOver(long term, LockStateMachine state) {
+    private synchronized int watchInheritedAcquires(long term, LockStateMachine state) {
         if (term != this.term) {
             // A cancel of an earlier term has been applied by now, or never will be.
             watches.removeIf(any -> true);
@@ -91,13 +86,13 @@ final class UncollectedAcquires {
         for (Claim claim : state.requests().claimsFrom(HttpNumbers.LOWEST)) {
             AcquireId key = new AcquireId(claim.session(), claim.number());
             if (isUncollected(state, key) && HttpNumbers.isAcquire(claim.number(), claim.lock())) {
-                watch(state, key, FAILOVER_GRACE_NANOS);
+                watch(state, key, FAILOVER_RECONNECT_GRACE_NANOS);
             }
         }
         return watches.size();
     }
 
-    synchronized void follow() {
+    synchronized void leaderStopped() {
         term = NOT_LEADING;
         // Keep hidden grants hidden: a keep-alive may still be answered, and the next leader may
         // commit their cancels.
@@ -116,7 +111,7 @@ final class UncollectedAcquires {
             ClientConnection from, LockStateMachine state, AcquireId key) {
         boolean isWatched = term != NOT_LEADING && isUncollected(state, key);
         if (isWatched) {
-            Watch watch = watch(state, key, GRACE_NANOS);
+            Watch watch = watch(state, key, RECONNECT_GRACE_NANOS);
             watch.callerWaitsAt(from);
             watch.hasReconnectGrace = true;
         }
@@ -149,7 +144,7 @@ final class UncollectedAcquires {
             Answers answers) {
         AcquireId key = new AcquireId(acquire.session(), acquire.number());
         Claim claim = state.requests().claim(key.session(), key.number()).orElse(null);
-        if (claim == null || (isForgotten(state, key) && watches.find(key) == null)) {
+        if (claim == null || (isResponseForgotten(state, key) && watches.find(key) == null)) {
             return Optional.empty();
         }
         if (claim.lock().mode().permits() != acquire.lock().mode().permits()) {
@@ -175,15 +170,15 @@ final class UncollectedAcquires {
      *
      * @return the state to report to the caller
      */
-    ClaimState polled(
+    ClaimState recordPoll(
             ClientConnection from, LockStateMachine state, SessionId session, long number) {
         ClaimState claim = state.claimState(session, number);
         return number < HttpNumbers.LOWEST
                 ? claim
-                : polled(from, new AcquireId(session, number), claim);
+                : recordPoll(from, new AcquireId(session, number), claim);
     }
 
-    private synchronized ClaimState polled(ClientConnection from, AcquireId key, ClaimState claim) {
+    private synchronized ClaimState recordPoll(ClientConnection from, AcquireId key, ClaimState claim) {
         Watch watch = watches.find(key);
         if (watch == null || claim instanceof ClaimState.Gone) {
             return claim;
@@ -195,7 +190,7 @@ final class UncollectedAcquires {
             watch.visibility = Visibility.MAYBE_REPORTED;
         }
         watch.callerWaitsAt(from);
-        resetDeadline(watch, GRACE_NANOS);
+        resetDeadline(watch, RECONNECT_GRACE_NANOS);
         return claim;
     }
 
@@ -225,12 +220,11 @@ final class UncollectedAcquires {
     }
 
     /**
-     * Cancels the acquires whose deadline has passed. An acquire that survives its cancel becomes
-     * due again.
+     * Cancels the acquires whose deadline has passed. If a cancel does not take effect, the acquire is checked again after another reconnect grace period.
      *
      * @param onCancelled called on the apply thread for each cancel that was applied
      */
-    void expire(Consumer<Request.CancelAcquire> onCancelled) {
+    void cancelOverdue(Consumer<Request.CancelAcquire> onCancelled) {
         long proposingTerm = term;
         if (proposingTerm != NOT_LEADING && firstDue() != null) {
             log.read(this::dueCancels)
@@ -253,7 +247,7 @@ final class UncollectedAcquires {
         return watches.firstDue(leaderNanos.getAsLong());
     }
 
-    /** Returns whether {@link #expire} has more work that is already due. */
+    /** Returns whether {@link #cancelOverdue} has more work that is already due. */
     boolean isAnyDue() {
         return term != NOT_LEADING && firstDue() != null;
     }
@@ -266,12 +260,12 @@ final class UncollectedAcquires {
             if (watch == null) {
                 break;
             }
-            Request.CancelAcquire cancel = cancelOf(state, watch);
+            Request.CancelAcquire cancel = cancelRequestFor(state, watch);
             if (cancel == null) {
                 watches.remove(watch.key);
                 continue;
             }
-            resetDeadline(watch, GRACE_NANOS);
+            resetDeadline(watch, RECONNECT_GRACE_NANOS);
             cancels.add(cancel);
             if (watch.hasReconnectGrace
                     && state.claimState(cancel.session(), cancel.acquireNumber())
@@ -303,7 +297,7 @@ final class UncollectedAcquires {
      * Returns the request that cancels the acquire, or null if it has ended or may have been
      * collected.
      */
-    private static Request.@Nullable CancelAcquire cancelOf(LockStateMachine state, Watch watch) {
+    private static Request.@Nullable CancelAcquire cancelRequestFor(LockStateMachine state, Watch watch) {
         SessionRequests requests = state.requests();
         AcquireId key = watch.key;
         if (requests.claim(key.session(), key.number()).isEmpty()) {
@@ -313,14 +307,14 @@ final class UncollectedAcquires {
         if (requests.isUnused(key.session(), spareNumber)) {
             return new Request.CancelAcquire(key.session(), spareNumber, 0, key.number());
         }
-        if (isForgotten(state, key) && watch.visibility != Visibility.MAYBE_REPORTED) {
+        if (isResponseForgotten(state, key) && watch.visibility != Visibility.MAYBE_REPORTED) {
             watch.visibility = Visibility.HIDDEN;
-            return cancelUnderNewNumber(requests, key);
+            return cancelWithNewNumber(requests, key);
         }
         return null;
     }
 
-    private static Request.CancelAcquire cancelUnderNewNumber(
+    private static Request.CancelAcquire cancelWithNewNumber(
             SessionRequests requests, AcquireId key) {
         long id = HttpNumbers.id(requests.answeredUpTo(key.session())) + HttpNumbers.WINDOW;
         long number = HttpNumbers.of(id, "expire " + key.number());
@@ -336,7 +330,7 @@ final class UncollectedAcquires {
     }
 
     /** Returns whether the state no longer remembers the response to the acquire. */
-    private static boolean isForgotten(LockStateMachine state, AcquireId key) {
+    private static boolean isResponseForgotten(LockStateMachine state, AcquireId key) {
         return key.number() <= state.requests().answeredUpTo(key.session());
     }
 

@@ -76,7 +76,7 @@ class ClientListenerTest {
 
         assertThat(silent)
                 .filteredOn(EmbeddedChannel::isOpen)
-                .hasSize(1 + ClientListener.MAX_REFUSING);
+                .hasSize(1 + ClientListener.MAX_PENDING_REFUSALS);
         assertThat(listener.openConnections()).isEqualTo(1);
     }
 }

@@ -1,7 +1,7 @@
 package io.raftlock.server.net;
 
-import static io.raftlock.server.net.UncollectedAcquires.FAILOVER_GRACE_NANOS;
-import static io.raftlock.server.net.UncollectedAcquires.GRACE_NANOS;
+import static io.raftlock.server.net.UncollectedAcquires.FAILOVER_RECONNECT_GRACE_NANOS;
+import static io.raftlock.server.net.UncollectedAcquires.RECONNECT_GRACE_NANOS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +37,7 @@ class UncollectedAcquiresTest {
 
     @BeforeEach
     void queueBehindAHolder() {
-        acquires.lead(1);
+        acquires.leaderStarted(1);
         log.apply(new Request.Acquire(holder, 1, 0, true, new LockRequest(NAME, 1, 0, "")));
         Request.Acquire acquire =
                 new Request.Acquire(caller, NUMBER, 0, true, new LockRequest(NAME, NUMBER, 0, ""));
@@ -56,7 +56,7 @@ class UncollectedAcquiresTest {
 
     private void pass(long nanos) {
         nowNanos += nanos;
-        acquires.expire(acquires::cancelled);
+        acquires.cancelOverdue(acquires::cancelled);
     }
 
     private void grant() {
@@ -73,7 +73,7 @@ class UncollectedAcquiresTest {
     }
 
     private ClaimState keepAlive() {
-        return log.read(state -> acquires.polled(gateway, state, caller, NUMBER));
+        return log.read(state -> acquires.recordPoll(gateway, state, caller, NUMBER));
     }
 
     private ClaimState claim() {
@@ -83,10 +83,10 @@ class UncollectedAcquiresTest {
     @Test
     void aWaitLastsWhileItIsAskedAboutAndFiveSecondsLonger() {
         for (int poll = 0; poll < 10; poll++) {
-            pass(GRACE_NANOS - 1);
+            pass(RECONNECT_GRACE_NANOS - 1);
             assertThat(keepAlive()).isInstanceOf(ClaimState.Waiting.class);
         }
-        pass(GRACE_NANOS);
+        pass(RECONNECT_GRACE_NANOS);
         assertThat(claim()).isInstanceOf(ClaimState.Gone.class);
     }
 
@@ -94,7 +94,7 @@ class UncollectedAcquiresTest {
     void aGrantThatNobodyCollectsPassesOn() {
         grant();
         keepAlive();
-        pass(GRACE_NANOS);
+        pass(RECONNECT_GRACE_NANOS);
         assertThat(claim()).isInstanceOf(ClaimState.Gone.class);
     }
 
@@ -103,9 +103,9 @@ class UncollectedAcquiresTest {
         grant();
         log.delay();
         collect();
-        pass(GRACE_NANOS);
+        pass(RECONNECT_GRACE_NANOS);
         log.applyDelayed();
-        pass(GRACE_NANOS);
+        pass(RECONNECT_GRACE_NANOS);
         assertThat(claim()).isInstanceOf(ClaimState.Holding.class);
     }
 
@@ -113,7 +113,7 @@ class UncollectedAcquiresTest {
     void aCollectionThatIsAppliedAfterTheCancelFindsTheGrantGone() {
         grant();
         log.delay();
-        pass(GRACE_NANOS);
+        pass(RECONNECT_GRACE_NANOS);
         collect();
         log.applyDelayed();
         assertThat(keepAlive()).isInstanceOf(ClaimState.Gone.class);
@@ -122,18 +122,18 @@ class UncollectedAcquiresTest {
     @Test
     void aCancelThatTheLogRefusesIsProposedAgain() {
         log.answerWith(new Verdict.Busy());
-        pass(GRACE_NANOS);
+        pass(RECONNECT_GRACE_NANOS);
         log.answerWith(null);
-        pass(GRACE_NANOS);
+        pass(RECONNECT_GRACE_NANOS);
         assertThat(claim()).isInstanceOf(ClaimState.Gone.class);
     }
 
     @Test
     void aNewLeaderFindsTheWaitInTheStateAndAllowsMoreTime() {
-        acquires.follow();
-        pass(FAILOVER_GRACE_NANOS);
-        acquires.lead(2);
-        pass(FAILOVER_GRACE_NANOS - 1);
+        acquires.leaderStopped();
+        pass(FAILOVER_RECONNECT_GRACE_NANOS);
+        acquires.leaderStarted(2);
+        pass(FAILOVER_RECONNECT_GRACE_NANOS - 1);
         assertThat(claim()).isInstanceOf(ClaimState.Waiting.class);
         pass(1);
         assertThat(claim()).isInstanceOf(ClaimState.Gone.class);
@@ -147,8 +147,8 @@ class UncollectedAcquiresTest {
         long high = NUMBER + 2;
         log.apply(new Request.Acquire(holder, high, 0, true, new LockRequest(NAME, high, 0, "")));
 
-        acquires.lead(2);
-        pass(FAILOVER_GRACE_NANOS);
+        acquires.leaderStarted(2);
+        pass(FAILOVER_RECONNECT_GRACE_NANOS);
 
         assertThat(claim()).isInstanceOf(ClaimState.Holding.class);
         ClaimState other = log.read(state -> state.claimState(holder, high));
@@ -160,9 +160,9 @@ class UncollectedAcquiresTest {
         forgetTheId();
         grant();
         log.delay();
-        pass(GRACE_NANOS);
+        pass(RECONNECT_GRACE_NANOS);
         assertThat(keepAlive()).isInstanceOf(ClaimState.Waiting.class);
-        acquires.follow();
+        acquires.leaderStopped();
         assertThat(keepAlive()).isInstanceOf(ClaimState.Waiting.class);
         log.applyDelayed();
         assertThat(keepAlive()).isInstanceOf(ClaimState.Gone.class);
@@ -173,14 +173,14 @@ class UncollectedAcquiresTest {
         forgetTheId();
         grant();
         assertThat(keepAlive()).isInstanceOf(ClaimState.Holding.class);
-        pass(GRACE_NANOS);
+        pass(RECONNECT_GRACE_NANOS);
         assertThat(claim()).isInstanceOf(ClaimState.Holding.class);
     }
 
     @Test
     void aLapsedGrantEndsTheOtherAbandonedAcquiresOfItsSessionAndLock() {
         grant();
-        pass(GRACE_NANOS - 1);
+        pass(RECONNECT_GRACE_NANOS - 1);
         long sameLock = abandon(2, NAME);
         long otherLock = abandon(3, new LockName("other"));
         pass(1);

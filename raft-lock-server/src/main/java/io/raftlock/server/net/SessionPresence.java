@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
  * A session's current connection, and the {@linkplain io.raftlock.server.session.LeaderTime leader
  * time} of the session's last message. For use by any thread.
  */
-final class SessionLine {
+final class SessionPresence {
     private volatile @Nullable ClientConnection connection;
     private volatile long lastHeardNanos;
 
-    SessionLine(ClientConnection connection, long lastHeardNanos) {
+    SessionPresence(ClientConnection connection, long lastHeardNanos) {
         this.connection = connection;
         this.lastHeardNanos = lastHeardNanos;
     }
@@ -30,11 +30,7 @@ final class SessionLine {
         }
     }
 
-    /**
-     * Records a message from the session. Called on the event loop of a connection that is, or just
-     * was, attached to the session. A session without a connection adopts {@code from}, because a
-     * delayed attach may have replaced {@code from} with a connection that was closing.
-     */
+    /** Records that the session sent a message on {@code from}. Called on that connection's event loop. <p>If the session has no connection, {@code from} becomes its connection again. This happens when a delayed attach has replaced {@code from} with a connection that then closed. */
     void messageReceived(ClientConnection from, long leaderNanos) {
         lastHeardNanos = leaderNanos;
         if (connection == null) {
