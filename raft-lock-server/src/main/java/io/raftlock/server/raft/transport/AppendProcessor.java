@@ -18,14 +18,12 @@ import java.util.function.Supplier;
 /**
  * Passes append requests to the engine without the entries that this node's snapshot covers.
  *
- * <p>A node that was rebuilt from a snapshot has no log before it, but a leader that knew the node
- * earlier continues from its old position. The engine has no entry there to compare with, so the
- * leader steps back one entry at a time, and starts over after one request's worth of entries. If
- * the snapshot covers more entries than one request holds, the search never ends. Skipping is safe
+ * <p>A follower that was rebuilt from a snapshot has no log entries older than that snapshot, but the leader may still use the follower's old {@code nextIndex}. The consistency check then fails because the previous entry is missing. The leader searches backward for a match one entry at a time, and starts over after one request's worth of entries. If
+ * the snapshot covers more entries than one request holds, the search never ends. <p>Skipping the covered entries is safe
  * because everything in a snapshot is committed, so every leader has the same entries, and both
  * logs agree at the snapshot's last entry.
  *
- * @param snapshot returns the last entry of the snapshot that was loaded last, or 0
+ * @param snapshot returns the last entry of the most recently loaded snapshot, or index 0 if there is none
  * @param isLogIntact returns false if the request shows that this node has lost entries
  */
 record AppendProcessor(
@@ -38,32 +36,32 @@ record AppendProcessor(
     public void handleRequest(RpcContext context, Message message) {
         AppendEntriesRequest request = (AppendEntriesRequest) message;
         if (isLogIntact.test(request)) {
-            engine.handleRequest(context, after(snapshot.get(), request));
+            engine.handleRequest(context, withoutCoveredEntries(snapshot.get(), request));
         } else {
             context.sendResponse(
                     InboundConnection.error(RaftError.EHOSTDOWN, "this node has lost entries"));
         }
     }
 
-    static AppendEntriesRequest after(LogId snapshot, AppendEntriesRequest request) {
+    static AppendEntriesRequest withoutCoveredEntries(LogId snapshot, AppendEntriesRequest request) {
         long coveredEntries = snapshot.getIndex() - request.getPrevLogIndex();
-        if (coveredEntries <= 0 || hasNoPosition(request)) {
+        if (coveredEntries <= 0 || isHeartbeatAtIndexZero(request)) {
             return request;
         }
         List<EntryMeta> entries = request.getEntriesList();
         int droppedEntries = (int) Math.min(coveredEntries, entries.size());
         long droppedBytes =
                 entries.subList(0, droppedEntries).stream().mapToLong(EntryMeta::getDataLen).sum();
-        AppendEntriesRequest.Builder rest =
+        AppendEntriesRequest.Builder trimmedRequest =
                 request.toBuilder()
                         .setPrevLogIndex(snapshot.getIndex())
                         .setPrevLogTerm(snapshot.getTerm())
                         .clearEntries()
                         .addAllEntries(entries.subList(droppedEntries, entries.size()));
         if (request.hasData()) {
-            rest.setData(request.getData().substring((int) droppedBytes));
+            trimmedRequest.setData(request.getData().substring((int) droppedBytes));
         }
-        return rest.build();
+        return trimmedRequest.build();
     }
 
     /**
@@ -72,7 +70,7 @@ record AppendProcessor(
      * the snapshot that it loaded, and a refusal during a transfer can end the leader's heartbeats
      * to this node for the rest of the term.
      */
-    private static boolean hasNoPosition(AppendEntriesRequest request) {
+    private static boolean isHeartbeatAtIndexZero(AppendEntriesRequest request) {
         return request.getPrevLogIndex() == 0 && Heartbeats.isHeartbeat(request);
     }
 

@@ -16,7 +16,7 @@ import java.io.IOException;
 @ChannelHandler.Sharable
 final class CloseOnError extends ChannelInboundHandlerAdapter {
     static final CloseOnError INSTANCE = new CloseOnError();
-    static final ConnectionLog CLOSED = new ConnectionLog("raft port");
+    static final ConnectionLog CONNECTION_LOG = new ConnectionLog("raft port");
 
     private static final Logger LOG = LoggerFactory.getLogger(CloseOnError.class);
 
@@ -31,7 +31,7 @@ final class CloseOnError extends ChannelInboundHandlerAdapter {
                     cause.toString());
         } else if (cause instanceof DecoderException) {
             Throwable reason = cause.getCause() == null ? cause : cause.getCause();
-            CLOSED.close(ctx.channel(), "a frame is not valid: " + reason.getMessage());
+            CONNECTION_LOG.close(ctx.channel(), "a frame is not valid: " + reason.getMessage());
             return;
         } else {
             LOG.error("Raft connection with {} failed", ctx.channel().remoteAddress(), cause);

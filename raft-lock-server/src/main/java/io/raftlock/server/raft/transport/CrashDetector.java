@@ -25,10 +25,10 @@ import java.util.function.Consumer;
 /**
  * Detects that a leader's process has ended: all connections on which it sent append requests are
  * closed, and its host refuses a new one. Neither is enough alone, as a firewall can cause each.
- * Owned by its event loop, which serves no peer.
+ * Owned by a dedicated event loop, which carries no Raft traffic.
  *
  * <p>A probe is a TCP connect without a handshake. A process that is ending may still accept one,
- * so probes are repeated a few times, until the leader is heard again.
+ * so probes are repeated a few times, unless the leader reconnects.
  */
 public final class CrashDetector implements AutoCloseable {
     static final int MAX_PROBES = 8;
@@ -39,15 +39,12 @@ public final class CrashDetector implements AutoCloseable {
     private final LinkFaults faults;
     private final EventLoop loop = Sockets.loops(1, "raft-probe").next();
     private final Consumer<PeerId> onCrash;
-    private final Bootstrap probes;
+    private final Bootstrap probeBootstrap;
 
     /** The nodes that have a connection or are being probed. */
     private final Map<PeerId, Watch> watches = new HashMap<>();
 
-    /**
-     * Tracks a node from its first connection until the last one has closed and the probes are
-     * over.
-     */
+    /** A leader's count of open connections. Kept until the last connection has closed and probing has finished. */
     private static final class Watch {
         private int connections;
     }
@@ -62,7 +59,7 @@ public final class CrashDetector implements AutoCloseable {
         this.self = settings.self();
         this.faults = settings.faults();
         this.onCrash = onCrash;
-        probes =
+        probeBootstrap =
                 Sockets.client()
                         .group(loop)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
@@ -106,11 +103,11 @@ public final class CrashDetector implements AutoCloseable {
             watches.remove(leader);
             return;
         }
-        ChannelFuture connect = probes.connect(leader.getIp(), leader.getPort());
+        ChannelFuture connect = probeBootstrap.connect(leader.getIp(), leader.getPort());
         connect.addListener(
                 done -> {
                     Sockets.close(connect.channel());
-                    if (!isRefusal(done.cause())) {
+                    if (!isConnectionRefused(done.cause())) {
                         long pauseMillis = FIRST_PAUSE_MILLIS << (attempt - 1);
                         schedule(pauseMillis, () -> probe(leader, watch, attempt + 1));
                     } else if (watches.remove(leader, watch)) {
@@ -121,10 +118,9 @@ public final class CrashDetector implements AutoCloseable {
 
     /**
      * Whether the connection was refused. Checks the exception type, as the message depends on the
-     * locale. The operating system's connect timeout has the same type, but a probe times out long
-     * before it.
+     * locale. The operating system's connect timeout has the same type, but the probe's own timeout fires much earlier.
      */
-    static boolean isRefusal(@Nullable Throwable failure) {
+    static boolean isConnectionRefused(@Nullable Throwable failure) {
         return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
     }
 

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
  * Detects a failed peer connection by how long all its calls have gone unanswered. TCP itself
  * retransmits lost packets at growing intervals: if a link was interrupted for a minute, it could
  * take another minute to recover, while a new connection works at once. The timeout doubles with
- * each connection that fails, so a peer that is stalled is rarely reconnected to. Thread-safe.
+ * each connection that fails, which limits reconnections to a stalled peer. Thread-safe.
  */
 final class FailureDetector {
     static final long MIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -31,7 +31,7 @@ final class FailureDetector {
     }
 
     /** Returns whether to close the connection; true only once per connection. */
-    synchronized boolean isSuspect(long nowNanos) {
+    synchronized boolean shouldClose(long nowNanos) {
         if (!isAwaitingAnswer || nowNanos - waitingSinceNanos < timeoutNanos) {
             return false;
         }

@@ -5,14 +5,14 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 
-/** Responds with this node's introduction and supported log format. Never blocks. */
+/** Responds to a format request with this node's {@linkplain Introductions introduction} and the newest log format that it supports. Never blocks. */
 record FormatProcessor(PeerFormats formats, Introductions introductions)
         implements RpcProcessor<Message> {
 
     @Override
     public void handleRequest(RpcContext context, Message request) {
         context.sendResponse(
-                IntroductionText.answer(formats.own(), formats.limit(), introductions.own()));
+                IntroductionText.answer(formats.own(), formats.upgradeLimit(), introductions.own()));
     }
 
     @Override

@@ -10,15 +10,15 @@ import java.util.concurrent.TimeUnit;
 
 /** Decodes a connection's incoming frames, which must be either all requests or all responses. */
 final class FrameDecoder extends LengthFieldBasedFrameDecoder {
-    private static final long NOTICE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long PROGRESS_EVENT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** An event that is fired about twice a second while the bytes of one frame keep arriving. */
     record StillReceiving() {}
 
     private final RaftMessage.Direction expectedDirection;
     private boolean isBroken;
-    private boolean isInFrame;
-    private long noticeDueNanos;
+    private boolean hasPartialFrame;
+    private long nextProgressEventNanos;
 
     FrameDecoder(RaftMessage.Direction expectedDirection) {
         super(Frame.MAX_FRAME_BYTES, 0, Frame.LENGTH_BYTES, 0, Frame.LENGTH_BYTES);
@@ -34,7 +34,7 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
         }
         boolean isValid = false;
         try {
-            Frame frame = next(ctx, in);
+            Frame frame = decodeFrame(ctx, in);
             isValid = true;
             return frame;
         } finally {
@@ -42,13 +42,13 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
         }
     }
 
-    private @Nullable Frame next(ChannelHandlerContext ctx, ByteBuf in) throws Exception {
+    private @Nullable Frame decodeFrame(ChannelHandlerContext ctx, ByteBuf in) throws Exception {
         ByteBuf bytes = (ByteBuf) super.decode(ctx, in);
         if (bytes == null) {
-            receivedPart(ctx);
+            onPartialFrame(ctx);
             return null;
         }
-        isInFrame = false;
+        hasPartialFrame = false;
         try {
             Frame frame = Frame.decode(bytes);
             if (frame.type().direction() != expectedDirection) {
@@ -60,13 +60,13 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
         }
     }
 
-    private void receivedPart(ChannelHandlerContext ctx) {
+    private void onPartialFrame(ChannelHandlerContext ctx) {
         long now = System.nanoTime();
-        if (!isInFrame) {
-            isInFrame = true;
-            noticeDueNanos = now + NOTICE_NANOS;
-        } else if (now - noticeDueNanos >= 0) {
-            noticeDueNanos = now + NOTICE_NANOS;
+        if (!hasPartialFrame) {
+            hasPartialFrame = true;
+            nextProgressEventNanos = now + PROGRESS_EVENT_INTERVAL_NANOS;
+        } else if (now - nextProgressEventNanos >= 0) {
+            nextProgressEventNanos = now + PROGRESS_EVENT_INTERVAL_NANOS;
             ctx.fireUserEventTriggered(new StillReceiving());
         }
     }

@@ -10,9 +10,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A heartbeat that is sent again if it is lost with its connection. The engine would wait for the
+ * A heartbeat that is resent if its connection is lost. Otherwise the Raft engine would wait for the
  * next heartbeat, and a leader steps down after four unanswered ones, so connection resets alone
- * could depose a leader. To the engine, a repeated heartbeat is one that was delayed.
+ * could depose a leader. To the engine, a resent heartbeat merely looks delayed.
  */
 final class HeartbeatCall implements InvokeCallback {
     static final int MAX_SENDS = 3;
@@ -20,32 +20,32 @@ final class HeartbeatCall implements InvokeCallback {
     private final PeerLink link;
     private final Message heartbeat;
     private final InvokeCallback callback;
-    private final long dueNanos;
-    private final int sends;
+    private final long deadlineNanos;
+    private final int sendCount;
 
     private HeartbeatCall(
-            PeerLink link, Message heartbeat, InvokeCallback callback, long dueNanos, int sends) {
+            PeerLink link, Message heartbeat, InvokeCallback callback, long deadlineNanos, int sendCount) {
         this.link = link;
         this.heartbeat = heartbeat;
         this.callback = callback;
-        this.dueNanos = dueNanos;
-        this.sends = sends;
+        this.deadlineNanos = deadlineNanos;
+        this.sendCount = sendCount;
     }
 
     static void send(PeerLink link, Message heartbeat, InvokeCallback callback, long timeoutMillis)
             throws RemotingException {
-        long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         link.call(
                 heartbeat,
-                new HeartbeatCall(link, heartbeat, callback, dueNanos, 1),
+                new HeartbeatCall(link, heartbeat, callback, deadlineNanos, 1),
                 timeoutMillis);
     }
 
     @Override
     public void complete(@Nullable Object answer, @Nullable Throwable failure) {
-        long remainingMillis = TimeUnit.NANOSECONDS.toMillis(dueNanos - System.nanoTime());
+        long remainingMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
         if (!(failure instanceof ConnectionLostException)
-                || sends == MAX_SENDS
+                || sendCount == MAX_SENDS
                 || remainingMillis <= 0
                 || !link.canReconnect()) {
             callback.complete(answer, failure);
@@ -54,7 +54,7 @@ final class HeartbeatCall implements InvokeCallback {
         try {
             link.call(
                     heartbeat,
-                    new HeartbeatCall(link, heartbeat, callback, dueNanos, sends + 1),
+                    new HeartbeatCall(link, heartbeat, callback, deadlineNanos, sendCount + 1),
                     remainingMillis);
         } catch (RemotingException notSent) {
             callback.complete(null, notSent);

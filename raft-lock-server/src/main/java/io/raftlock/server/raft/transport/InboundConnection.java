@@ -34,20 +34,20 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     private final ConcurrentMap<String, Object> attributes = new ConcurrentHashMap<>();
 
     private final Introductions introductions;
-    private final Consumer<String> onLeader;
+    private final Consumer<String> onFirstAppend;
 
     // Owned by the event loop.
     private boolean isIntroduced;
     private boolean isFromLeader;
-    private @Nullable String certifiedSender;
+    private @Nullable String verifiedSender;
 
     /** Why all requests except {@linkplain Introductions introductions} are refused, or null. */
-    private @Nullable String refusal;
+    private @Nullable String refusalReason;
 
     /**
      * Creates the handler for an accepted connection.
      *
-     * @param onLeader called with the sender of the first append request
+     * @param onFirstAppend called with the sender of the first append request
      */
     InboundConnection(
             Channel channel,
@@ -55,8 +55,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
             Map<RaftMessage, RpcProcessor<Message>> processors,
             Supplier<SenderFilter> senderFilter,
             Introductions introductions,
-            Consumer<String> onLeader) {
-        this.onLeader = onLeader;
+            Consumer<String> onFirstAppend) {
+        this.onFirstAppend = onFirstAppend;
         this.channel = channel;
         this.senderFilter = senderFilter;
         this.introductions = introductions;
@@ -72,7 +72,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
             call.sendResponse(error(RaftError.ENOENT, "no processor for " + request.type()));
             return;
         }
-        if (!isCertified(RaftMessage.senderOf(request.body()), call)) {
+        if (!verifySender(RaftMessage.senderOf(request.body()), call)) {
             return;
         }
         if (request.type() == RaftMessage.FORMAT_REQUEST) {
@@ -80,8 +80,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         } else if (!isIntroduced) {
             checkIntroduction(""); // Older versions send no introduction.
         }
-        if (refusal != null && request.type() != RaftMessage.FORMAT_REQUEST) {
-            call.sendResponse(error(RaftError.EACCES, refusal));
+        if (refusalReason != null && request.type() != RaftMessage.FORMAT_REQUEST) {
+            call.sendResponse(error(RaftError.EACCES, refusalReason));
             return;
         }
         if (!senderFilter.get().accepts(request.body())) {
@@ -90,7 +90,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         }
         if (!isFromLeader && request.body() instanceof AppendEntriesRequest append) {
             isFromLeader = true;
-            onLeader.accept(append.getServerId());
+            onFirstAppend.accept(append.getServerId());
         }
         Executor executor = executorFor(request.type(), processor);
         try {
@@ -103,7 +103,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     /**
      * Returns the executor for a request. Append requests run on the event loop, which saves two
      * thread handoffs each. They take the node's write lock, so the loop may be blocked for as long
-     * as a connect takes. Nothing that the holder of the lock needs may depend on the loop: see the
+     * as a connect takes. A thread that holds the write lock must therefore never wait for this loop: see the
      * package's threading rules.
      */
     private static Executor executorFor(RaftMessage type, RpcProcessor<Message> processor) {
@@ -117,17 +117,17 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
      * Returns false and closes the connection if the claimed sender's host is not in the caller's
      * certificate.
      */
-    private boolean isCertified(@Nullable String sender, InboundCall call) {
-        if (sender == null || sender.equals(certifiedSender)) {
+    private boolean verifySender(@Nullable String sender, InboundCall call) {
+        if (sender == null || sender.equals(verifiedSender)) {
             return true;
         }
-        Optional<String> objection = PeerCertificate.objectionToHost(channel, hostOf(sender));
-        if (objection.isPresent()) {
-            call.sendResponse(error(RaftError.EACCES, objection.get()));
-            CloseOnError.CLOSED.close(channel, "it " + objection.get());
+        Optional<String> hostMismatch = PeerCertificate.objectionToHost(channel, hostOf(sender));
+        if (hostMismatch.isPresent()) {
+            call.sendResponse(error(RaftError.EACCES, hostMismatch.get()));
+            CloseOnError.CONNECTION_LOG.close(channel, "it " + hostMismatch.get());
             return false;
         }
-        certifiedSender = sender;
+        verifiedSender = sender;
         return true;
     }
 
@@ -144,12 +144,11 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     /** Accepts or refuses the caller. A later introduction can change the decision. */
     private void checkIntroduction(String introduction) {
         isIntroduced = true;
-        refusal = introductions.checkCaller(introduction);
+        refusalReason = introductions.checkCaller(introduction);
     }
 
     /**
-     * Tells the sender that its request is still arriving, which it cannot see once the bytes are
-     * in network buffers.
+     * Tells the sender that its request is still arriving. The sender cannot observe progress itself once the bytes are in network buffers.
      */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {

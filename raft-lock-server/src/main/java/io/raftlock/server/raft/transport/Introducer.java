@@ -58,7 +58,7 @@ public final class Introducer implements AutoCloseable {
                         security,
                         new SingleExchange(text, answer),
                         () -> {});
-        link.connectOr(answer::completeExceptionally);
+        link.startConnecting(answer::completeExceptionally);
         return answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
                 .whenComplete((introduction, failure) -> close(link));
     }

@@ -13,11 +13,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Encodes {@linkplain Introductions introductions} as an extra field of the format request and
- * response, which every version supports. Older versions ignore the field and do not send it.
+ * Encodes {@linkplain Introductions introductions} as an extra protobuf field of {@link RaftMessage#FORMAT_REQUEST} and its response. Every version supports these two messages, but older versions neither read nor send the field.
  */
 final class IntroductionText {
-    private static final int FIELD = 15;
+    private static final int INTRODUCTION_FIELD = 15;
     private static final int FORMAT_LIMIT_FIELD = 14;
 
     private IntroductionText() {}
@@ -43,7 +42,7 @@ final class IntroductionText {
     /** Returns the introduction in a request or a response, or an empty string. */
     static String of(Message message) {
         List<ByteString> values =
-                message.getUnknownFields().getField(FIELD).getLengthDelimitedList();
+                message.getUnknownFields().getField(INTRODUCTION_FIELD).getLengthDelimitedList();
         return values.isEmpty() ? "" : values.get(0).toStringUtf8();
     }
 
@@ -64,7 +63,7 @@ final class IntroductionText {
         }
         return UnknownFieldSet.newBuilder()
                 .addField(
-                        FIELD,
+                        INTRODUCTION_FIELD,
                         UnknownFieldSet.Field.newBuilder()
                                 .addLengthDelimited(ByteString.copyFromUtf8(text))
                                 .build())

@@ -5,8 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Introduces this node to others, and decides whose messages it accepts. Thread-safe.
  *
- * <p>An introduction is the first message on each connection between nodes, in both directions. The
- * transport does not know its content.
+ * <p>An introduction is the text with which a node identifies itself. Both ends of a connection send one as their first message. Its content is opaque to the transport.
  */
 public interface Introductions {
     /**
@@ -34,9 +33,9 @@ public interface Introductions {
     String own();
 
     /**
-     * Checks the introduction of a node that has connected; the response to it is {@link #own}.
+     * Checks the introduction received on an inbound connection. The transport responds with {@link #own}.
      *
-     * @param introduction empty if its version sends none
+     * @param introduction empty if the other node is too old to send one
      * @return why the requests of this connection are refused, or null if they are accepted
      */
     @Nullable String checkCaller(String introduction);
@@ -44,7 +43,7 @@ public interface Introductions {
     /**
      * Checks the introduction that a peer returned on an outbound connection.
      *
-     * @param introduction empty if its version sends none
+     * @param introduction empty if the other node is too old to send one
      * @return why the peer's responses are ignored, or null if they are accepted
      */
     @Nullable String checkPeer(String introduction);

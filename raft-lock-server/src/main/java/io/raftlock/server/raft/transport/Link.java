@@ -12,7 +12,7 @@ record Link(Endpoint self, Endpoint peer, LinkFaults faults) {
         return faults.fateOf(peer, self, answer);
     }
 
-    /** Whether a handshake would get through. */
+    /** Whether the injected faults let messages through in both directions. */
     boolean isOpen() {
         return !fateOfRequest(RaftMessage.PING_REQUEST).lost()
                 && !fateOfAnswer(RaftMessage.ERROR_RESPONSE).lost();

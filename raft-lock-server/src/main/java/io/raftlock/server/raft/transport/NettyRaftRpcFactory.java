@@ -11,17 +11,16 @@ import com.alipay.sofa.jraft.util.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes JRaft use this transport instead of its default, Bolt. JRaft finds this class as a service,
- * by its higher priority.
+ * Makes JRaft use this transport instead of its default, Bolt. JRaft's service loader picks this class because it has the higher priority.
  */
 @SPI(priority = 10)
 public final class NettyRaftRpcFactory implements RaftRpcFactory {
-    private static final ClientConfig DEFAULT =
+    private static final ClientConfig DEFAULT_CONFIG =
             new ClientConfig(
                     TransportSettings.plain(new Endpoint(Utils.IP_ANY, 0)),
                     new RpcOptions().getRpcConnectTimeoutMs());
 
-    /** Carries a node's settings from one call of this factory to the next. */
+    /** Carries a node's settings from {@link #defaultJRaftClientConfigHelper} to {@link #createRpcClient}. */
     private record ClientConfig(TransportSettings settings, int connectTimeoutMillis)
             implements ConfigHelper<RpcClient> {
         @Override
@@ -35,13 +34,13 @@ public final class NettyRaftRpcFactory implements RaftRpcFactory {
     @Override
     public ConfigHelper<RpcClient> defaultJRaftClientConfigHelper(RpcOptions opts) {
         TransportSettings settings =
-                opts instanceof TransportNodeOptions node ? node.transport() : DEFAULT.settings();
+                opts instanceof TransportNodeOptions node ? node.transport() : DEFAULT_CONFIG.settings();
         return new ClientConfig(settings, opts.getRpcConnectTimeoutMs());
     }
 
     @Override
     public RpcClient createRpcClient(@Nullable ConfigHelper<RpcClient> helper) {
-        ClientConfig config = helper instanceof ClientConfig given ? given : DEFAULT;
+        ClientConfig config = helper instanceof ClientConfig clientConfig ? clientConfig : DEFAULT_CONFIG;
         NettyRpcClient client =
                 new NettyRpcClient(config.settings(), config.connectTimeoutMillis());
         if (helper != null) {

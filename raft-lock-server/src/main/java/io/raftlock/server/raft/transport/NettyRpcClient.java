@@ -44,11 +44,7 @@ import java.util.concurrent.TimeoutException;
 final class NettyRpcClient implements RpcClient {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcClient.class);
 
-    /**
-     * The number of event loops for calls, and for heartbeats. Each peer is permanently assigned
-     * one of each, and shares them only if there are more peers than loops; see the package's
-     * threading rules.
-     */
+    /** The size of the event loop groups for calls and for heartbeats. Each peer is permanently assigned one loop from each group. Peers share a loop only if they outnumber the loops; see the package's threading rules. */
     private static final int LOOPS = 16;
 
     private static final long RECONNECT_MILLIS = 300;
@@ -67,16 +63,16 @@ final class NettyRpcClient implements RpcClient {
     private final EventLoopGroup loops = Sockets.loops(LOOPS, "raft-out");
     private final EventLoopGroup heartbeatLoops = Sockets.loops(LOOPS, "raft-heartbeat");
     private final EventLoopGroup pingLoop = Sockets.loops(1, "raft-ping");
-    private final Bootstrap options;
+    private final Bootstrap bootstrap;
     private final ConcurrentMap<Endpoint, PeerLinks> peers = new ConcurrentHashMap<>();
-    private final List<ReplicatorGroup> listeners = new CopyOnWriteArrayList<>();
+    private final List<ReplicatorGroup> replicatorGroups = new CopyOnWriteArrayList<>();
     private final HeartbeatResponses heartbeats = new HeartbeatResponses();
     private final Future<?> reconnectTask;
     private volatile boolean isClosed;
 
     NettyRpcClient(TransportSettings settings, int connectTimeoutMillis) {
         this.settings = settings;
-        this.options =
+        this.bootstrap =
                 Sockets.client().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis);
         this.reconnectTask =
                 GlobalEventExecutor.INSTANCE.scheduleWithFixedDelay(
@@ -97,10 +93,7 @@ final class NettyRpcClient implements RpcClient {
                         });
     }
 
-    /**
-     * Introduces this node again to a peer whose format is unknown or whose responses are ignored,
-     * as either can change.
-     */
+    /** Repeats the exchange of {@linkplain Introductions introductions} with a peer whose log format is unknown or whose responses are being ignored. A new exchange may resolve either condition. */
     private void introduceAgain(Endpoint peer) {
         PeerLinks links = links(peer);
         if (!settings.formats().isKnown(peer) || !links.calls().isAccepted()) {
@@ -163,7 +156,7 @@ final class NettyRpcClient implements RpcClient {
         if (isClosed) {
             return false;
         }
-        PeerLink peer = peer(endpoint);
+        PeerLink peer = callLink(endpoint);
         boolean isReady = peer.isReady();
         if (!isReady && createIfAbsent) {
             // Refusing a call after a mere reset would cost the engine a heartbeat interval.
@@ -183,7 +176,7 @@ final class NettyRpcClient implements RpcClient {
 
     @Override
     public void registerConnectEventListener(ReplicatorGroup replicatorGroup) {
-        listeners.add(replicatorGroup);
+        replicatorGroups.add(replicatorGroup);
     }
 
     /**
@@ -195,7 +188,7 @@ final class NettyRpcClient implements RpcClient {
             Endpoint endpoint, Object request, @Nullable InvokeContext ctx, long timeoutMillis)
             throws InterruptedException, RemotingException {
         checkOpen();
-        PeerLink peer = peer(endpoint);
+        PeerLink peer = callLink(endpoint);
         if (request instanceof PingRequest) {
             peer.awaitConnected(
                     settings.peers().get().contains(endpoint)
@@ -246,7 +239,8 @@ final class NettyRpcClient implements RpcClient {
         if (!(message instanceof RequestVoteRequest vote)) {
             replicate(endpoint, message, callback, timeoutMillis);
         } else if (!vote.getPreVote()) {
-            // The voter must sync its vote first. The candidate's own timer ends the election.
+            // Allow the longest timeout, because the voter must sync its vote to disk before it
+            // responds. The candidate's own timer still limits the election.
             links(endpoint).call(vote, callback, ElectionBackoff.MAX_TIMEOUT_MILLIS);
         } else if (settings.ties().mayRequest(vote)) {
             links(endpoint).call(vote, callback, timeoutMillis);
@@ -261,21 +255,21 @@ final class NettyRpcClient implements RpcClient {
         Replication replication = settings.replication();
         InvokeCallback guardedCallback =
                 Heartbeats.isHeartbeat(request) ? heartbeats.guard(callback) : callback;
-        replication.sending(request);
+        replication.requestStarted(request);
         try {
             links(peer)
                     .call(
-                            replication.annotate(peer, request),
+                            replication.withAcknowledgedIndex(peer, request),
                             replication.observe(peer, request, guardedCallback),
                             timeoutMillis);
         } catch (RemotingException notSent) {
-            replication.ended(peer, request, null);
+            replication.requestEnded(peer, request, null);
             throw notSent;
         }
     }
 
-    /** Returns the link for all calls except heartbeats. */
-    PeerLink peer(Endpoint endpoint) {
+    /** Returns the link for all calls except heartbeats and pings. */
+    PeerLink callLink(Endpoint endpoint) {
         return links(endpoint).calls();
     }
 
@@ -293,15 +287,14 @@ final class NettyRpcClient implements RpcClient {
         return new PeerLink(
                 new Link(settings.self(), peer, settings.faults()),
                 loopGroup.next(),
-                options,
+                bootstrap,
                 settings.security(),
                 settings.introductions(),
                 onConnected);
     }
 
     /**
-     * Lets the engine start the replicator for this peer, on another thread, since it takes the
-     * write lock. If no thread is free, the engine's timer starts it a little later.
+     * Asks the engine to start this peer's replicator. Doing so takes the write lock, so it happens on another thread. If no thread is free, the engine's timer starts the replicator a little later.
      */
     private void onPeerConnected(Endpoint endpoint) {
         LOG.info("Connected to peer {}", endpoint);
@@ -310,7 +303,7 @@ final class NettyRpcClient implements RpcClient {
         try {
             Future<?> unused =
                     RpcUtils.runInThread(
-                            () -> listeners.forEach(l -> l.checkReplicator(peer, true)));
+                            () -> replicatorGroups.forEach(group -> group.checkReplicator(peer, true)));
         } catch (RejectedExecutionException e) {
             LOG.warn("No thread to start the replicator of {}", endpoint);
         }

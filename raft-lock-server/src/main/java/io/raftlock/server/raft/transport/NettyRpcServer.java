@@ -48,7 +48,7 @@ import java.util.function.Supplier;
 public final class NettyRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcServer.class);
 
-    /** More than any cluster needs. Each connection may buffer a frame of maximum length. */
+    /** The connection limit, which is more than any cluster needs. It bounds memory, because each connection may buffer a frame of maximum length. */
     static final int MAX_CONNECTIONS = 64;
 
     /**
@@ -57,7 +57,7 @@ public final class NettyRpcServer implements RpcServer {
      */
     private static final int LOOPS = 12;
 
-    private static final WriteBufferWaterMark UNREAD_ANSWERS =
+    private static final WriteBufferWaterMark RESPONSE_WATER_MARK =
             new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private final Endpoint bindAddress;
@@ -65,13 +65,13 @@ public final class NettyRpcServer implements RpcServer {
     private final Introductions introductions;
     private final Map<RaftMessage, RpcProcessor<Message>> processors = new ConcurrentHashMap<>();
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    private final ConnectionLimit limit = new ConnectionLimit(MAX_CONNECTIONS, CloseOnError.CLOSED);
+    private final ConnectionLimit limit = new ConnectionLimit(MAX_CONNECTIONS, CloseOnError.CONNECTION_LOG);
     private final EventLoopGroup acceptor = Sockets.loops(1, "raft-accept");
     private final EventLoopGroup loops = Sockets.loops(LOOPS, "raft-in");
     private volatile @Nullable Channel serverChannel;
-    private volatile SenderFilter senderFilter = SenderFilter.OPEN;
+    private volatile SenderFilter senderFilter = SenderFilter.ACCEPT_ALL;
     private volatile BiConsumer<String, Channel> leaderListener = (sender, connection) -> {};
-    private volatile LogId snapshot = new LogId();
+    private volatile LogId lastSnapshotEntry = new LogId();
     private volatile Predicate<AppendEntriesRequest> isLogIntact = request -> true;
 
     NettyRpcServer(Endpoint bindAddress, TransportSecurity security) {
@@ -100,7 +100,7 @@ public final class NettyRpcServer implements RpcServer {
                 (type, engine) ->
                         new AppendProcessor(
                                 engine,
-                                () -> server.snapshot,
+                                () -> server.lastSnapshotEntry,
                                 request -> server.isLogIntact.test(request)));
         server.registerProcessor(new PeerPings.Processor(settings.pings()));
         server.registerProcessor(new FormatProcessor(settings.formats(), settings.introductions()));
@@ -116,7 +116,7 @@ public final class NettyRpcServer implements RpcServer {
                 Sockets.server()
                         .group(acceptor, loops)
                         .option(ChannelOption.AUTO_READ, false)
-                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNREAD_ANSWERS)
+                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, RESPONSE_WATER_MARK)
                         .childHandler(
                                 new ChannelInitializer<Channel>() {
                                     @Override
@@ -146,7 +146,7 @@ public final class NettyRpcServer implements RpcServer {
     /**
      * Accepts requests only from the given peer ids, or from any node while the set is empty. A
      * node that does not know its cluster id yet needs this: if another cluster of the same name
-     * had this node's address by mistake, it would follow that cluster's leader.
+     * had this node's address by mistake, this node would follow that cluster's leader.
      */
     public void acceptOnly(Supplier<Set<String>> nodes) {
         senderFilter = new SenderFilter(nodes);
@@ -171,12 +171,12 @@ public final class NettyRpcServer implements RpcServer {
 
     /** Must be called with the last entry of each snapshot that this node has loaded. */
     public void snapshotLoaded(LogId lastEntry) {
-        snapshot = lastEntry;
+        lastSnapshotEntry = lastEntry;
     }
 
     private void admit(Channel channel) {
         if (!limit.admit(channel, System.nanoTime())) {
-            CloseOnError.CLOSED.close(
+            CloseOnError.CONNECTION_LOG.close(
                     channel, "%d connections are already open".formatted(MAX_CONNECTIONS));
             return;
         }
@@ -187,7 +187,7 @@ public final class NettyRpcServer implements RpcServer {
                 RaftMessage.Direction.REQUEST,
                 // With TLS, only an authenticated node gets as far as its first request.
                 new FirstRequestTimeout(() -> limit.trust(channel)),
-                new Backpressure(CloseOnError.CLOSED),
+                new Backpressure(CloseOnError.CONNECTION_LOG),
                 new InboundConnection(
                         channel,
                         security.writer(channel),
@@ -198,7 +198,7 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     /**
-     * Starts serving requests. The engine ignores the result, so first call {@link #bindAddress},
+     * Starts serving requests. The engine ignores the result, so first call {@link #bind},
      * which throws on failure.
      */
     @Override
@@ -241,12 +241,12 @@ public final class NettyRpcServer implements RpcServer {
     /**
      * Ignores the listener. It is the engine's append processor, which cleans up after the
      * replicator pipeline. The pipeline is disabled here, and the clean-up can wait 15 s for a
-     * thread, with all append requests waiting for it.
+     * thread, blocking all append requests meanwhile.
      */
     @Override
     public void registerConnectionClosedEventListener(ConnectionClosedEventListener listener) {}
 
-    /** Ignores processors for messages that nodes do not exchange: those of the CLI. */
+    /** Ignores processors for messages that nodes do not exchange: those of JRaft's CLI. */
     @Override
     public void registerProcessor(RpcProcessor<?> processor) {
         RaftMessage type = RaftMessage.ofClassName(processor.interest());

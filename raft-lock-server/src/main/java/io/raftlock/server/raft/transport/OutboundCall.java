@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * A request to a peer, and the callback for its outcome. Its frame is encoded at once, because the
  * engine recycles the bytes of a request as soon as it knows the outcome. A call ends exactly once:
- * the thread that removes it from its connection's table ends it.
+ * only the thread that removes it from the connection's pending calls may complete it.
  */
 final class OutboundCall {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundCall.class);
@@ -74,11 +74,10 @@ final class OutboundCall {
     }
 
     /**
-     * Returns the time at which this call times out, by {@link System#nanoTime}. A transfer may
-     * take any time on a slow link, so its timeout counts from the last progress on its connection.
+     * Returns the time at which this call times out, by {@link System#nanoTime}. A transfer may take arbitrarily long on a slow link, so its timeout counts from the last progress on its connection.
      */
-    long dueNanos(long progressNanos) {
-        long fromNanos = isTransfer && progressNanos - sentNanos > 0 ? progressNanos : sentNanos;
+    long dueNanos(long lastProgressNanos) {
+        long fromNanos = isTransfer && lastProgressNanos - sentNanos > 0 ? lastProgressNanos : sentNanos;
         return fromNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
@@ -104,6 +103,7 @@ final class OutboundCall {
     void succeed(Message answer) {
         end();
         if (type == RaftMessage.APPEND_ENTRIES_REQUEST) {
+            // This thread then also handles the engine events that the callback publishes.
             InPlace.run(() -> complete(answer, null));
         } else {
             completeOnExecutor(answer, null);
@@ -128,11 +128,7 @@ final class OutboundCall {
         }
     }
 
-    /**
-     * Called if the executor is full or stopped. A callback that is never run would end its
-     * replicator, so the loop runs it, which breaks the package's threading rules. The callback
-     * does not run inline, as the caller may hold a replicator's lock.
-     */
+    /** Runs the callback on the event loop because its executor is full or stopped. This breaks the package's threading rules, but dropping the callback would stop replication to the peer. Running it inline is not safe, as the calling thread may hold a replicator's lock. */
     private void completeOnLoop(@Nullable Message answer, @Nullable RemotingException failure) {
         try {
             loop.execute(() -> complete(answer, failure));

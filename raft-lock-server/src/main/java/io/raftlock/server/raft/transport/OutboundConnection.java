@@ -29,11 +29,8 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     /** Id of the call that introduces this node; all others have higher ids. */
     private static final long INTRODUCTION_CALL_ID = 0;
 
-    /**
-     * A timer that is later than this was delayed by a busy event loop, which has not read
-     * responses either.
-     */
-    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** The timer delay beyond which the event loop is assumed to have been too busy to read responses. */
+    private static final long LATE_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final long TIME_TO_READ_MILLIS = 1;
 
@@ -44,16 +41,16 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     private final Introductions introductions;
 
     /** Why the peer's responses are ignored, or null. */
-    private volatile @Nullable String refusal;
+    private volatile @Nullable String refusalReason;
 
     /** When a log or snapshot transfer last advanced. Written by the event loop. */
-    private volatile long progressNanos = System.nanoTime();
+    private volatile long lastProgressNanos = System.nanoTime();
 
     // Guarded by this. Nothing is written and no callback runs with the lock held.
     private final LongObjectHashMap<OutboundCall> pendingCalls = new LongObjectHashMap<>();
     private boolean isClosed;
     private boolean isTimerSet;
-    private long timerNanos;
+    private long timerDueNanos;
 
     OutboundConnection(
             Channel channel,
@@ -79,14 +76,14 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     /**
-     * Introduces this node. Must come before the first call, so that the peer handles the
+     * Sends this node's {@linkplain Introductions introduction}. Must come before the first call, so that the peer handles the
      * introduction first, and introduces itself before it answers anything else. No call waits for
      * this exchange.
      */
     void introduce() {
         String introduction = introductions.own();
         if (!introduction.isEmpty()) {
-            refusal = "it has not introduced itself";
+            refusalReason = "it has not introduced itself";
             Frame frame = Frame.of(INTRODUCTION_CALL_ID, IntroductionText.request(introduction));
             writer.send(frame.encode(channel.alloc()), () -> {});
         }
@@ -94,17 +91,17 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
 
     /** Whether the peer's responses are accepted. */
     boolean isAccepted() {
-        return refusal == null;
+        return refusalReason == null;
     }
 
     void send(OutboundCall call) {
         try {
             if (!register(call)) {
-                refuse(call, "the connection to " + link.peer() + " is closed");
+                failUnsent(call, "the connection to " + link.peer() + " is closed");
                 return;
             }
         } catch (RejectedExecutionException e) {
-            refuse(call, "the client is closed");
+            failUnsent(call, "the client is closed");
             return;
         }
         detector.callSent(System.nanoTime());
@@ -116,7 +113,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         }
     }
 
-    private static void refuse(OutboundCall call, String reason) {
+    private static void failUnsent(OutboundCall call, String reason) {
         call.dropFrame();
         call.fail(new ConnectionLostException(reason));
     }
@@ -125,17 +122,16 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         if (isClosed) {
             return false;
         }
-        setTimer(call.dueNanos(progressNanos));
+        setTimer(call.dueNanos(lastProgressNanos));
         pendingCalls.put(call.id(), call);
         return true;
     }
 
     /**
-     * Ensures that the timer fires by {@code dueNanos}. One timer serves all calls, as nearly all
-     * are answered long before it is due.
+     * Ensures that the timer fires by {@code dueNanos}. One timer serves all calls, as nearly all of them are answered long before they time out.
      */
     private void setTimer(long dueNanos) {
-        if (!isTimerSet || dueNanos - timerNanos < 0) {
+        if (!isTimerSet || dueNanos - timerDueNanos < 0) {
             ScheduledFuture<?> unused =
                     channel.eventLoop()
                             .schedule(
@@ -143,7 +139,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
                                     dueNanos - System.nanoTime(),
                                     TimeUnit.NANOSECONDS);
             isTimerSet = true;
-            timerNanos = dueNanos;
+            timerDueNanos = dueNanos;
         }
     }
 
@@ -166,7 +162,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof FrameDecoder.StillReceiving) {
             detector.answered();
-            progressNanos = System.nanoTime();
+            lastProgressNanos = System.nanoTime();
         } else {
             ctx.fireUserEventTriggered(event);
         }
@@ -175,22 +171,22 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     private void handleResponse(Frame answer) {
         if (answer.callId() == INTRODUCTION_CALL_ID
                 || answer.type() == RaftMessage.FORMAT_RESPONSE) {
-            refusal = IntroductionText.refusalIn(answer.body());
-            if (refusal == null) {
-                refusal = introductions.checkPeer(IntroductionText.of(answer.body()));
+            refusalReason = IntroductionText.refusalIn(answer.body());
+            if (refusalReason == null) {
+                refusalReason = introductions.checkPeer(IntroductionText.of(answer.body()));
             }
         }
         OutboundCall call = take(answer.callId());
         if (answer.callId() == Frame.STILL_RECEIVING || (call != null && call.isTransfer())) {
-            progressNanos = System.nanoTime();
+            lastProgressNanos = System.nanoTime();
         }
         if (call == null) {
             return; // The call has timed out, or the frame belongs to no call.
         }
-        String reason = refusal;
+        String reason = refusalReason;
         if (reason != null) {
             call.fail(new RemotingException(link.peer() + " is ignored: " + reason));
-        } else if (answer.type().answers(call.type())) {
+        } else if (answer.type().isResponseTo(call.type())) {
             call.succeed(answer.body());
         } else {
             call.fail(new RemotingException(answer.type() + " came for a " + call.type()));
@@ -203,7 +199,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
      * a moment to read responses that arrived in time.
      */
     private void timerExpired(long dueNanos) {
-        if (System.nanoTime() - dueNanos < BUSY_NANOS) {
+        if (System.nanoTime() - dueNanos < LATE_TIMER_NANOS) {
             failOverdue(dueNanos);
         } else {
             ScheduledFuture<?> unused =
@@ -219,7 +215,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         long now = System.nanoTime();
         List<OutboundCall> overdue = takeOverdue(dueNanos, now);
         // Close before failing the calls, as a caller that retries at once needs a new connection.
-        if (detector.isSuspect(now)) {
+        if (detector.shouldClose(now)) {
             Sockets.close(channel);
         }
         for (OutboundCall call : overdue) {
@@ -231,17 +227,17 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     private synchronized List<OutboundCall> takeOverdue(long dueNanos, long nowNanos) {
-        if (dueNanos != timerNanos) {
-            return List.of(); // An earlier timer has replaced this one.
+        if (dueNanos != timerDueNanos) {
+            return List.of(); // Replaced by a timer with an earlier deadline.
         }
         isTimerSet = false;
         List<OutboundCall> overdue =
                 pendingCalls.values().stream()
-                        .filter(call -> call.dueNanos(progressNanos) - nowNanos <= 0)
+                        .filter(call -> call.dueNanos(lastProgressNanos) - nowNanos <= 0)
                         .toList();
         overdue.forEach(call -> pendingCalls.remove(call.id()));
         pendingCalls.values().stream()
-                .mapToLong(call -> call.dueNanos(progressNanos))
+                .mapToLong(call -> call.dueNanos(lastProgressNanos))
                 .reduce((one, other) -> one - other < 0 ? one : other)
                 .ifPresent(this::setTimer);
         return overdue;

@@ -14,14 +14,14 @@ import java.util.function.ToIntFunction;
 public final class PeerFormats {
     private final int newestFormat;
     private final ConcurrentMap<Endpoint, Support> formats = new ConcurrentHashMap<>();
-    private volatile int limit;
+    private volatile int upgradeLimit;
 
     /**
      * The formats that a peer supports.
      *
-     * @param limit the highest format to which it allows an automatic upgrade
+     * @param upgradeLimit the highest format to which it allows an automatic upgrade
      */
-    private record Support(int newest, int limit) {
+    private record Support(int newest, int upgradeLimit) {
         static final Support UNKNOWN = new Support(0, 0);
     }
 
@@ -32,16 +32,16 @@ public final class PeerFormats {
      */
     public PeerFormats(int newestFormat) {
         this.newestFormat = newestFormat;
-        limit = newestFormat;
+        upgradeLimit = newestFormat;
     }
 
-    /** Sets the limit on automatic format upgrades that this node advertises to its peers. */
+    /** Holds back automatic upgrades at the given format, by advertising it to the peers as this node's limit. */
     public void hold(int format) {
-        limit = Math.min(newestFormat, format);
+        upgradeLimit = Math.min(newestFormat, format);
     }
 
-    int limit() {
-        return limit;
+    int upgradeLimit() {
+        return upgradeLimit;
     }
 
     /** Returns the newest format that this node reads. */
@@ -69,9 +69,9 @@ public final class PeerFormats {
         return lowest(newestFormat, peers, Support::newest);
     }
 
-    /** Like {@link #ofAll}, but capped by each node's limit on automatic upgrades. */
+    /** Returns the newest format that all nodes can read and that none {@linkplain #hold holds back}, or 0 if any peer's format is unknown. */
     public int unheldOfAll(Collection<Endpoint> peers) {
-        return lowest(limit, peers, Support::limit);
+        return lowest(upgradeLimit, peers, Support::upgradeLimit);
     }
 
     private int lowest(int ownFormat, Collection<Endpoint> peers, ToIntFunction<Support> format) {

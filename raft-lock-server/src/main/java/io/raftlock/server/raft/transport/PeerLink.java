@@ -50,7 +50,7 @@ final class PeerLink {
     PeerLink(
             Link link,
             EventLoop loop,
-            Bootstrap options,
+            Bootstrap baseBootstrap,
             TransportSecurity security,
             Introductions introductions,
             Runnable onConnected) {
@@ -58,7 +58,7 @@ final class PeerLink {
         this.loop = loop;
         this.onConnected = onConnected;
         this.bootstrap =
-                options.clone(loop)
+                baseBootstrap.clone(loop)
                         .handler(
                                 new ChannelInitializer<Channel>() {
                                     @Override
@@ -82,7 +82,7 @@ final class PeerLink {
         return attempt != null && isUp(attempt) && window.isOpen();
     }
 
-    /** Whether a call without a connection would probably get a new one and be written soon. */
+    /** Whether a call made while disconnected is likely to be sent soon, on a new connection. */
     boolean canReconnect() {
         return wasReachable && window.isOpen();
     }
@@ -94,12 +94,12 @@ final class PeerLink {
     }
 
     void startConnecting() {
-        Promise<OutboundConnection> unused = attempt();
+        Promise<OutboundConnection> unused = currentOrNewAttempt();
     }
 
-    /** Connects, and calls {@code onFailure} if that fails. */
-    void connectOr(Consumer<Throwable> onFailure) {
-        attempt()
+    /** Starts connecting, and calls {@code onFailure} if that fails. */
+    void startConnecting(Consumer<Throwable> onFailure) {
+        currentOrNewAttempt()
                 .addListener(
                         done -> {
                             if (!done.isSuccess()) {
@@ -116,7 +116,7 @@ final class PeerLink {
         if (!link.isOpen()) {
             throw new ConnectionFailureException("cut off from " + link.peer());
         }
-        Promise<OutboundConnection> attempt = attempt();
+        Promise<OutboundConnection> attempt = currentOrNewAttempt();
         if (!attempt.isDone() && loop.inEventLoop()) {
             throw new RemotingException("the event loop of " + link.peer() + " cannot await it");
         }
@@ -138,7 +138,7 @@ final class PeerLink {
         Frame frame = Frame.of(lastCallId.incrementAndGet(), request);
         ByteBuf bytes = encode(frame);
         try {
-            window.enter(bytes.readableBytes());
+            window.admit(bytes.readableBytes());
         } catch (RemotingException e) {
             bytes.release();
             throw e;
@@ -147,7 +147,7 @@ final class PeerLink {
     }
 
     private void send(OutboundCall call) {
-        Promise<OutboundConnection> attempt = attempt();
+        Promise<OutboundConnection> attempt = currentOrNewAttempt();
         if (attempt.isSuccess()) {
             attempt.getNow().send(call);
             return;
@@ -180,7 +180,7 @@ final class PeerLink {
      * Returns the attempt that is under way or has led to the current connection, or starts a new
      * one.
      */
-    private Promise<OutboundConnection> attempt() {
+    private Promise<OutboundConnection> currentOrNewAttempt() {
         while (true) {
             Promise<OutboundConnection> current = latestAttempt.get();
             if (current != null && (!current.isDone() || isUp(current))) {

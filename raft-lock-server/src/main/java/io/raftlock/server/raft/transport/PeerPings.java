@@ -31,7 +31,7 @@ public final class PeerPings {
     private static final long TIMEOUT_MILLIS = 3_000;
 
     /** A peer that has not responded for this long counts as unreachable. */
-    static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long UNREACHABLE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * The prefix of the client address in a response. Older versions respond with different text.
@@ -49,13 +49,13 @@ public final class PeerPings {
     public record Reply(long nanos, String clientAddress, Optional<PeerReport> report) {}
 
     private final ConcurrentMap<Endpoint, Reply> replies = new ConcurrentHashMap<>();
-    private final LongSupplier nanos;
+    private final LongSupplier nanoTime;
     private volatile String ownClientAddress = "";
     private volatile UnknownFieldSet ownReport = UnknownFieldSet.getDefaultInstance();
     private volatile boolean isUrgent;
 
-    PeerPings(LongSupplier nanos) {
-        this.nanos = nanos;
+    PeerPings(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
     }
 
     /** Sets the client address with which this node answers pings. */
@@ -74,7 +74,7 @@ public final class PeerPings {
     }
 
     /**
-     * Returns the peer's configured client address, or an empty optional if the peer does not
+     * Returns the client address from the peer's last reply, or an empty optional if the peer does not
      * respond as a member of this cluster. The address is an empty string if the peer's version
      * does not send it.
      */
@@ -85,7 +85,7 @@ public final class PeerPings {
     /** Returns the peer's last response, unless the peer is unreachable. */
     public Optional<Reply> lastReply(Endpoint peer) {
         return Optional.ofNullable(replies.get(peer))
-                .filter(reply -> nanos.getAsLong() - reply.nanos() < SILENCE_NANOS);
+                .filter(reply -> nanoTime.getAsLong() - reply.nanos() < UNREACHABLE_AFTER_NANOS);
     }
 
     /** Forgets former members. */
@@ -102,7 +102,7 @@ public final class PeerPings {
         Reply previousReply = replies.get(peer);
         if (!isUrgent
                 && previousReply != null
-                && nanos.getAsLong() - previousReply.nanos() < INTERVAL_NANOS) {
+                && nanoTime.getAsLong() - previousReply.nanos() < INTERVAL_NANOS) {
             return;
         }
         try {
@@ -110,7 +110,7 @@ public final class PeerPings {
                     PING,
                     (answer, failure) -> {
                         if (answer instanceof ErrorResponse reply) {
-                            answered(peer, reply);
+                            recordReply(peer, reply);
                         }
                     },
                     TIMEOUT_MILLIS);
@@ -119,7 +119,7 @@ public final class PeerPings {
         }
     }
 
-    void answered(Endpoint peer, ErrorResponse reply) {
+    void recordReply(Endpoint peer, ErrorResponse reply) {
         if (reply.getErrorCode() == 0) {
             String text = reply.getErrorMsg();
             String address =
@@ -127,7 +127,7 @@ public final class PeerPings {
             replies.put(
                     peer,
                     new Reply(
-                            nanos.getAsLong(),
+                            nanoTime.getAsLong(),
                             address,
                             PeerReport.decode(reply.getUnknownFields())));
         }

@@ -7,15 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's report on its own progress. It travels in a field of the response to a ping, which older
- * versions ignore.
+ * A node's report on its own progress. It is sent in an extra field of each ping response; older versions ignore that field.
  *
- * @param position the last entry that the node has both synced and applied
- * @param delayMillis the longest time for which its work has recently been pending
- * @param handovers how many leaders in a row have yielded leadership without the cluster recovering
- * @param isStalled whether its work has stopped, or is too slow to be of use
- * @param leaderId the leader that its engine knows, or empty
- * @param obstacle why it cannot grant locks although it leads, or empty
+ * @param position the index of the last entry that the node has both synced and applied
+ * @param delayMillis the longest recent delay in the node's work, such as syncing or applying entries
+ * @param handovers the number of consecutive times that a slow leader has handed over leadership without the cluster recovering
+ * @param isStalled whether the node has stopped making progress, or is too slow to serve clients
+ * @param leaderId the leader according to the node's Raft engine, or empty
+ * @param obstacle why the node cannot grant locks even though it is the leader, or empty
  */
 public record PeerReport(
         boolean isLeader,
@@ -25,9 +24,9 @@ public record PeerReport(
         boolean isStalled,
         String leaderId,
         String obstacle) {
-    private static final int FIELD = 15;
-    private static final int NUMBERS = 5;
-    private static final int TEXTS = 2;
+    private static final int REPORT_FIELD = 15;
+    private static final int NUMBER_COUNT = 5;
+    private static final int TEXT_COUNT = 2;
 
     UnknownFieldSet encode() {
         UnknownFieldSet.Field field =
@@ -40,13 +39,13 @@ public record PeerReport(
                         .addLengthDelimited(ByteString.copyFromUtf8(leaderId))
                         .addLengthDelimited(ByteString.copyFromUtf8(obstacle))
                         .build();
-        return UnknownFieldSet.newBuilder().addField(FIELD, field).build();
+        return UnknownFieldSet.newBuilder().addField(REPORT_FIELD, field).build();
     }
 
     static Optional<PeerReport> decode(UnknownFieldSet fields) {
-        List<Long> numbers = fields.getField(FIELD).getVarintList();
-        List<ByteString> texts = fields.getField(FIELD).getLengthDelimitedList();
-        if (numbers.size() < NUMBERS || texts.size() < TEXTS) {
+        List<Long> numbers = fields.getField(REPORT_FIELD).getVarintList();
+        List<ByteString> texts = fields.getField(REPORT_FIELD).getLengthDelimitedList();
+        if (numbers.size() < NUMBER_COUNT || texts.size() < TEXT_COUNT) {
             return Optional.empty();
         }
         return Optional.of(

@@ -3,7 +3,7 @@ package io.raftlock.server.raft.transport;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
 
-/** The handlers that both sides of a connection have, after those for encryption. */
+/** Adds the handlers that inbound and outbound connections have in common. They follow any TLS handlers in the pipeline. */
 final class Pipelines {
     private Pipelines() {}
 

@@ -8,10 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 
-/**
- * Tells a caller without TLS that the port expects it, and closes the connection. Closing alone is
- * not enough: requests that were read already would still be served.
- */
+/** Tells a plaintext caller that the port requires TLS, and closes the connection. This handler replaces the {@link InboundConnection}, which would otherwise still serve the requests read before the close. */
 final class PlainRefusal extends SimpleChannelInboundHandler<Frame> {
     private static final Message EXPECTS_TLS =
             InboundConnection.error(

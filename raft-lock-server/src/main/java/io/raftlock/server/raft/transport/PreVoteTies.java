@@ -11,21 +11,17 @@ import java.util.function.LongSupplier;
 /**
  * Avoids split votes by letting one node go first when several lose their leader at the same
  * moment. Otherwise all would vote for themselves, and the cluster would have no leader for another
- * election timeout. A node with a longer log always goes first, as this node would never get its
- * vote.
+ * election timeout. This node always yields to a node with a more up-to-date log, which would never vote for it.
  *
  * <p>This class only denies pre-votes, which ask whether an election could succeed, and are not
  * binding: denying one can delay an election, but never leads to two leaders. Thread-safe.
  */
 final class PreVoteTies {
-    /** Longer than a pre-vote and the vote after it, much shorter than an election timeout. */
-    private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** The period within which two pre-votes count as a tie. It is longer than a pre-vote plus the following vote, but much shorter than an election timeout. */
+    private static final long TIE_WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /**
-     * When this node last requested pre-votes and with which last entry, and when it last granted
-     * one. They are in one object, so that they change atomically.
-     */
-    private record Activity(long requestedNanos, LogId lastEntry, long grantedNanos) {}
+    /** This node's latest pre-vote activity, kept in one object so that it changes atomically. */
+    private record Activity(long lastRequestNanos, LogId lastEntryAtRequest, long lastGrantNanos) {}
 
     private final String self;
     private final LongSupplier nanoTime;
@@ -39,17 +35,17 @@ final class PreVoteTies {
     PreVoteTies(String self, LongSupplier nanoTime) {
         this.self = self;
         this.nanoTime = nanoTime;
-        long longAgo = nanoTime.getAsLong() - WINDOW_NANOS;
+        long longAgo = nanoTime.getAsLong() - TIE_WINDOW_NANOS;
         lastActivity = new AtomicReference<>(new Activity(longAgo, new LogId(), longAgo));
     }
 
-    /** Whether this node may request pre-votes: not right after it has granted one. */
+    /** Returns whether this node may request pre-votes, and records the request if so. It may not if it has just granted a pre-vote. */
     boolean mayRequest(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();
         Activity activity = currentActivity();
-        while (!isRecent(activity.grantedNanos, nowNanos)) {
+        while (!isRecent(activity.lastGrantNanos, nowNanos)) {
             if (lastActivity.compareAndSet(
-                    activity, new Activity(nowNanos, endOfLog(request), activity.grantedNanos))) {
+                    activity, new Activity(nowNanos, endOfLog(request), activity.lastGrantNanos))) {
                 return true;
             }
             activity = currentActivity();
@@ -57,19 +53,16 @@ final class PreVoteTies {
         return false;
     }
 
-    /**
-     * Whether this node may grant the pre-vote: not if it has just requested pre-votes itself and
-     * goes first. It goes first if its address sorts first and the requester's log is no newer.
-     */
+    /** Returns whether this node may grant the pre-vote, and records the grant if so. It may not if it has just requested pre-votes itself and wins the tie. This node wins if its address sorts first and its log is at least as up-to-date as the requester's. */
     boolean mayGrant(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();
         Activity activity = currentActivity();
-        while (!isRecent(activity.requestedNanos, nowNanos)
+        while (!isRecent(activity.lastRequestNanos, nowNanos)
                 || self.compareTo(request.getServerId()) > 0
-                || endOfLog(request).compareTo(activity.lastEntry) > 0) {
+                || endOfLog(request).compareTo(activity.lastEntryAtRequest) > 0) {
             if (lastActivity.compareAndSet(
                     activity,
-                    new Activity(activity.requestedNanos, activity.lastEntry, nowNanos))) {
+                    new Activity(activity.lastRequestNanos, activity.lastEntryAtRequest, nowNanos))) {
                 return true;
             }
             activity = currentActivity();
@@ -86,6 +79,6 @@ final class PreVoteTies {
     }
 
     private static boolean isRecent(long nanos, long nowNanos) {
-        return nowNanos - nanos < WINDOW_NANOS;
+        return nowNanos - nanos < TIE_WINDOW_NANOS;
     }
 }

@@ -28,7 +28,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The messages that nodes exchange. Requests of JRaft's CLI have no code, so nobody who reaches the
+ * The messages that nodes exchange. The requests of JRaft's CLI have no wire code, so nobody who reaches the
  * port can change the membership with them.
  *
  * <p>The code of a response is that of its request plus one. A code is never reused.
@@ -111,12 +111,12 @@ public enum RaftMessage {
         return direction;
     }
 
-    boolean answers(RaftMessage request) {
+    boolean isResponseTo(RaftMessage request) {
         return this == ERROR_RESPONSE || code == request.code + 1;
     }
 
     /**
-     * Returns the sender in the engine's notation, or null for a request that any node may send.
+     * Returns the sender's JRaft peer id, or null for a request that any node may send.
      * Only requests that can change a node's term, log or state name their sender.
      */
     static @Nullable String senderOf(Message request) {

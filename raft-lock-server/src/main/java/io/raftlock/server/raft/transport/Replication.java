@@ -37,10 +37,10 @@ public final class Replication {
      *
      * @param peerId the follower's peer id, which distinguishes a replacement at the same address
      * @param term the leader's term; in a later term, the entry may legitimately be truncated
-     * @param isBehindSnapshot whether the snapshot already covered the entry
+     * @param isBehindSnapshot whether the leader's snapshot already extended past the entry when it was acknowledged
      */
     private record Match(
-            String peerId, long term, long index, boolean isBehindSnapshot, long nanos) {
+            String peerId, long term, long index, boolean isBehindSnapshot, long acknowledgedNanos) {
         boolean isFor(AppendEntriesRequest request) {
             return term == request.getTerm() && peerId.equals(request.getPeerId());
         }
@@ -52,19 +52,19 @@ public final class Replication {
     private volatile long snapshotIndex;
 
     /**
-     * The index of a snapshot that a follower could not install. It may be damaged, so it is not
-     * worth keeping.
+     * The index of a snapshot that a follower could not install. That snapshot may be damaged, so sending it again does not count as {@linkplain #isFollowerCatchingUp catching up}.
      */
-    private volatile long rejectedIndex;
+    private volatile long rejectedSnapshotIndex;
 
     /**
-     * Sets whether this node is withdrawn. It then sends nothing that would keep the others from
+     * Sets whether this node is withdrawn from leadership. A withdrawn node sends nothing that would keep the others from
      * electing a leader, and does not run for election. It still votes and follows.
      */
     public void setWithdrawn(boolean withdrawn) {
         isWithdrawn = withdrawn;
     }
 
+    /** Whether the request must not be sent because this node is withdrawn. */
     boolean suppresses(Message request) {
         return isWithdrawn
                 && (request instanceof AppendEntriesRequest
@@ -82,10 +82,10 @@ public final class Replication {
      */
     public boolean isFollowerCatchingUp() {
         long now = System.nanoTime();
-        return (snapshotTransfers.get() > 0 && rejectedIndex != snapshotIndex)
+        return (snapshotTransfers.get() > 0 && rejectedSnapshotIndex != snapshotIndex)
                 || matches.values().stream()
                         .anyMatch(
-                                match -> match.isBehindSnapshot && now - match.nanos < IDLE_NANOS);
+                                match -> match.isBehindSnapshot && now - match.acknowledgedNanos < IDLE_NANOS);
     }
 
     /**
@@ -101,7 +101,7 @@ public final class Replication {
      * Adds the {@link #acknowledgedIndex} to a heartbeat, or to a probe for the end of the
      * follower's log.
      */
-    Message annotate(Endpoint peer, Message request) {
+    Message withAcknowledgedIndex(Endpoint peer, Message request) {
         if (!(request instanceof AppendEntriesRequest append) || append.getEntriesCount() > 0) {
             return request;
         }
@@ -118,21 +118,21 @@ public final class Replication {
     }
 
     /**
-     * Records that a request is being sent. Must be followed by exactly one call of {@link #ended}.
+     * Records that a request is being sent. Must be followed by exactly one call of {@link #requestEnded}.
      */
-    void sending(Message request) {
+    void requestStarted(Message request) {
         if (request instanceof InstallSnapshotRequest) {
             snapshotTransfers.incrementAndGet();
         }
     }
 
-    void ended(Endpoint peer, Message request, @Nullable Object response) {
+    void requestEnded(Endpoint peer, Message request, @Nullable Object response) {
         if (request instanceof InstallSnapshotRequest install) {
             snapshotTransfers.decrementAndGet();
             if (response != null
                     && !(response instanceof InstallSnapshotResponse result
                             && result.getSuccess())) {
-                rejectedIndex = install.getMeta().getLastIncludedIndex();
+                rejectedSnapshotIndex = install.getMeta().getLastIncludedIndex();
             }
         } else if (request instanceof AppendEntriesRequest append
                 && response instanceof AppendEntriesResponse result
@@ -150,12 +150,12 @@ public final class Replication {
         }
     }
 
-    /** Returns a callback that calls {@link #ended} before the engine learns the outcome. */
+    /** Returns a callback that calls {@link #requestEnded} before the engine learns the outcome. */
     InvokeCallback observe(Endpoint peer, Message request, InvokeCallback engineCallback) {
         return new InvokeCallback() {
             @Override
             public void complete(@Nullable Object response, @Nullable Throwable failure) {
-                ended(peer, request, response);
+                requestEnded(peer, request, response);
                 engineCallback.complete(response, failure);
             }
 

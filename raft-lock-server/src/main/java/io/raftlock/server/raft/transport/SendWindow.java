@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * memory. Thread-safe.
  */
 final class SendWindow {
-    /** Far more than the engine needs: it has a few append requests in flight to each peer. */
+    /** The limit on calls in flight. It is generous: the Raft engine has only a few append requests in flight to each peer. */
     static final int MAX_CALLS = 1_024;
 
     /** The limit on unwritten bytes: a few frames of maximum length. */
@@ -27,7 +27,7 @@ final class SendWindow {
      * Admits a call, or throws if the window is full. Concurrent callers may exceed both limits, by
      * a few frames.
      */
-    void enter(int frameBytes) throws RemotingException {
+    void admit(int frameBytes) throws RemotingException {
         if (!isOpen()) {
             throw new RemotingException(calls + " calls, " + bytes + " bytes are in flight");
         }

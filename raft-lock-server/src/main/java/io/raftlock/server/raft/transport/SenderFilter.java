@@ -16,7 +16,7 @@ final class SenderFilter {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Accepts requests from all nodes. */
-    static final SenderFilter OPEN = new SenderFilter(Set::of);
+    static final SenderFilter ACCEPT_ALL = new SenderFilter(Set::of);
 
     private final Supplier<Set<String>> members;
     private final AtomicLong lastLogNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);

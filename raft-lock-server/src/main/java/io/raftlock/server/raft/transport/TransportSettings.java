@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * How one node talks to its peers. Its server and its client share these settings.
+ * The settings and state that a node's Raft RPC server and client share.
  *
- * @param self the address that the peers know it by, which may differ from the one it binds
+ * @param self this node's advertised address, which may differ from its bind address
  * @param peers returns the nodes that this one stays connected to, so that an election does not
  *     begin with connecting; it connects to any other node on demand
  */

@@ -13,12 +13,11 @@ import java.util.concurrent.Executor;
 
 /**
  * Passes vote requests to the engine, and denies the pre-votes that could lead to a split vote.
- * That is decided after the engine has answered, as this node may have requested pre-votes itself
+ * The check runs after the engine has responded, as this node may have requested pre-votes itself
  * meanwhile.
  *
  * <p>A leader denies all pre-votes. On its own, the engine would grant them early in its term and
- * while a follower is slow to answer: with three nodes, one follower's false alarm would then
- * depose it.
+ * while a follower is slow to answer: with three nodes, one follower's false alarm would then depose the leader.
  */
 record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
         implements RpcProcessor<Message> {
@@ -27,7 +26,7 @@ record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
     public void handleRequest(RpcContext context, Message message) {
         RequestVoteRequest request = (RequestVoteRequest) message;
         engine.handleRequest(
-                request.getPreVote() ? new PreVote(context, request, ties) : context, request);
+                request.getPreVote() ? new PreVoteContext(context, request, ties) : context, request);
     }
 
     @Override
@@ -40,22 +39,21 @@ record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
         return engine.executor();
     }
 
-    private record PreVote(RpcContext context, RequestVoteRequest request, PreVoteTies ties)
+    private record PreVoteContext(RpcContext context, RequestVoteRequest request, PreVoteTies ties)
             implements RpcContext {
         @Override
         public void sendResponse(Object response) {
             boolean isGrant = response instanceof RequestVoteResponse vote && vote.getGranted();
-            boolean isDenied = isGrant && (leads() || !ties.mayGrant(request));
+            boolean isDenied = isGrant && (isLeader() || !ties.mayGrant(request));
             context.sendResponse(isDenied ? denial() : response);
         }
 
-        private boolean leads() {
+        private boolean isLeader() {
             return NodeInternals.leads(request.getGroupId(), request.getPeerId());
         }
 
         /**
-         * Returns a denial with the candidate's current term, so that it does not change the
-         * candidate's state.
+         * Returns a denial that leaves the candidate's state unchanged. It carries the candidate's current term, which is one less than the term in a pre-vote request.
          */
         private RequestVoteResponse denial() {
             return RequestVoteResponse.newBuilder()

@@ -34,13 +34,13 @@ class AppendProcessorTest {
         return request.setData(ByteString.copyFromUtf8(data.toString())).build();
     }
 
-    private static AppendEntriesRequest after(int snapshot, AppendEntriesRequest request) {
-        return AppendProcessor.after(new LogId(snapshot, 5), request);
+    private static AppendEntriesRequest withoutCoveredEntries(int snapshot, AppendEntriesRequest request) {
+        return AppendProcessor.withoutCoveredEntries(new LogId(snapshot, 5), request);
     }
 
     @Test
     void entriesInTheSnapshotAreDroppedAndTheRestFollow() {
-        AppendEntriesRequest rest = after(3, entries(2, 5));
+        AppendEntriesRequest rest = withoutCoveredEntries(3, entries(2, 5));
         assertThat(rest.getPrevLogIndex()).isEqualTo(3);
         assertThat(rest.getPrevLogTerm()).isEqualTo(5);
         assertThat(rest.getEntriesList()).extracting(EntryMeta::getDataLen).containsExactly(4L, 5L);
@@ -50,7 +50,7 @@ class AppendProcessorTest {
 
     @Test
     void aRequestThatTheSnapshotCoversBecomesAProbeAtItsEnd() {
-        AppendEntriesRequest rest = after(9, entries(2, 5));
+        AppendEntriesRequest rest = withoutCoveredEntries(9, entries(2, 5));
         assertThat(rest.getPrevLogIndex()).isEqualTo(9);
         assertThat(rest.getEntriesList()).isEmpty();
         assertThat(rest.getData()).isEmpty();
@@ -59,15 +59,15 @@ class AppendProcessorTest {
     @Test
     void entriesAfterTheSnapshotArePassedOnUnchanged() {
         AppendEntriesRequest request = entries(4, 5);
-        assertThat(after(3, request)).isSameAs(request);
-        assertThat(after(0, entries(1, 2))).isEqualTo(entries(1, 2));
+        assertThat(withoutCoveredEntries(3, request)).isSameAs(request);
+        assertThat(withoutCoveredEntries(0, entries(1, 2))).isEqualTo(entries(1, 2));
     }
 
     @Test
     void aHeartbeatWithoutAPositionIsPassedOnUnchanged() {
         AppendEntriesRequest probe = entries(1, 0);
         AppendEntriesRequest heartbeat = probe.toBuilder().clearData().build();
-        assertThat(after(9, heartbeat)).isSameAs(heartbeat);
-        assertThat(after(9, probe).getPrevLogIndex()).isEqualTo(9);
+        assertThat(withoutCoveredEntries(9, heartbeat)).isSameAs(heartbeat);
+        assertThat(withoutCoveredEntries(9, probe).getPrevLogIndex()).isEqualTo(9);
     }
 }

@@ -80,10 +80,10 @@ class CrashDetectorTest {
 
     @Test
     void otherFailuresToConnectAreNoRefusals() {
-        assertThat(CrashDetector.isRefusal(new ConnectTimeoutException())).isFalse();
-        assertThat(CrashDetector.isRefusal(new NoRouteToHostException())).isFalse();
-        assertThat(CrashDetector.isRefusal(new UnknownHostException())).isFalse();
-        assertThat(CrashDetector.isRefusal(new SocketException("Connection reset"))).isFalse();
+        assertThat(CrashDetector.isConnectionRefused(new ConnectTimeoutException())).isFalse();
+        assertThat(CrashDetector.isConnectionRefused(new NoRouteToHostException())).isFalse();
+        assertThat(CrashDetector.isConnectionRefused(new UnknownHostException())).isFalse();
+        assertThat(CrashDetector.isConnectionRefused(new SocketException("Connection reset"))).isFalse();
     }
 
     /** Crashes are reported in order, so an earlier one would come before that of another node. */

@@ -12,27 +12,27 @@ class FailureDetectorTest {
 
     @Test
     void aConnectionIsSuspectOnlyAfterACall() {
-        assertThat(detector.isSuspect(START + 100 * LEAST)).isFalse();
+        assertThat(detector.shouldClose(START + 100 * LEAST)).isFalse();
         detector.callSent(START);
-        assertThat(detector.isSuspect(START + LEAST - 1)).isFalse();
-        assertThat(detector.isSuspect(START + LEAST)).isTrue();
+        assertThat(detector.shouldClose(START + LEAST - 1)).isFalse();
+        assertThat(detector.shouldClose(START + LEAST)).isTrue();
     }
 
     @Test
     void theTimeoutStartsWithTheFirstCall() {
         detector.callSent(START);
         detector.callSent(START + LEAST / 2);
-        assertThat(detector.isSuspect(START + LEAST)).isTrue();
+        assertThat(detector.shouldClose(START + LEAST)).isTrue();
     }
 
     @Test
     void anyAnswerResetsTheTimeout() {
         detector.callSent(START);
         detector.answered();
-        assertThat(detector.isSuspect(START + LEAST)).isFalse();
+        assertThat(detector.shouldClose(START + LEAST)).isFalse();
         detector.callSent(START + LEAST);
-        assertThat(detector.isSuspect(START + 2 * LEAST - 1)).isFalse();
-        assertThat(detector.isSuspect(START + 2 * LEAST)).isTrue();
+        assertThat(detector.shouldClose(START + 2 * LEAST - 1)).isFalse();
+        assertThat(detector.shouldClose(START + 2 * LEAST)).isTrue();
     }
 
     @Test
@@ -41,15 +41,15 @@ class FailureDetectorTest {
         long bound = LEAST;
         for (int connection = 0; connection < 10; connection++) {
             detector.callSent(now);
-            assertThat(detector.isSuspect(now + bound - 1)).isFalse();
+            assertThat(detector.shouldClose(now + bound - 1)).isFalse();
             now += bound;
-            assertThat(detector.isSuspect(now)).isTrue();
-            assertThat(detector.isSuspect(now)).as("twice").isFalse();
+            assertThat(detector.shouldClose(now)).isTrue();
+            assertThat(detector.shouldClose(now)).as("twice").isFalse();
             bound = Math.min(2 * bound, FailureDetector.MAX_TIMEOUT_NANOS);
         }
         assertThat(bound).isEqualTo(FailureDetector.MAX_TIMEOUT_NANOS);
         detector.answered();
         detector.callSent(now);
-        assertThat(detector.isSuspect(now + LEAST)).isTrue();
+        assertThat(detector.shouldClose(now + LEAST)).isTrue();
     }
 }

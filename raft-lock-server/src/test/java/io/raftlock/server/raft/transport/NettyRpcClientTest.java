@@ -723,7 +723,7 @@ class NettyRpcClientTest {
     }
 
     private void assertNothingIsOnItsWay(Endpoint peer) {
-        SendWindow window = client.peer(peer).window();
+        SendWindow window = client.callLink(peer).window();
         TestCluster.await(Patience.LONG, () -> window.calls() == 0 && window.bytes() == 0);
     }
 
