@@ -16,16 +16,16 @@ import java.util.function.Predicate;
 /**
  * Limits the connections of a port so that untrusted callers cannot lock others out. A connection
  * is untrusted until {@link #trust} is called. When the port is full, a new connection evicts the
- * oldest untrusted connection of the host that has the most of them. For use by any thread.
+ * oldest untrusted connection of the host with the most untrusted connections. For use by any thread.
  */
 public final class ConnectionLimit {
     /**
      * The time allowed for a new connection's handshake. Without this allowance, callers on one
      * host could evict each other forever.
      */
-    static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long HANDSHAKE_ALLOWANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record Slot(Channel channel, String host, long sinceNanos) {}
+    private record Slot(Channel channel, String host, long acceptedNanos) {}
 
     private final int maxConnections;
     private final ConnectionLog log;
@@ -97,15 +97,16 @@ public final class ConnectionLimit {
         }
     }
 
+    /** Returns the connection to evict, or null if there is none. A connection that is still within its handshake allowance is evicted only if its host has more untrusted connections than the newcomer's host would have. */
     private @Nullable Slot chooseVictim(Slot newcomer) {
-        long nowNanos = newcomer.sinceNanos();
+        long nowNanos = newcomer.acceptedNanos();
         Set<Slot> largestGroup =
                 untrustedByHost.values().stream()
                         .max(
                                 Comparator.<Set<Slot>>comparingInt(Set::size)
                                         .thenComparingLong(
                                                 hostSlots ->
-                                                        nowNanos - oldest(hostSlots).sinceNanos()))
+                                                        nowNanos - oldest(hostSlots).acceptedNanos()))
                         .orElse(null);
         if (largestGroup == null) {
             return null;
@@ -113,7 +114,7 @@ public final class ConnectionLimit {
         int newcomerGroupSize = untrustedByHost.getOrDefault(newcomer.host(), Set.of()).size() + 1;
         Slot oldest = oldest(largestGroup);
         return largestGroup.size() > newcomerGroupSize
-                        || nowNanos - oldest.sinceNanos() >= GRACE_NANOS
+                        || nowNanos - oldest.acceptedNanos() >= HANDSHAKE_ALLOWANCE_NANOS
                 ? oldest
                 : null;
     }

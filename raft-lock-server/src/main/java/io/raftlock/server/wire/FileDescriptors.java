@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public final class FileDescriptors {
     private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
-    private static final Pattern LIMIT = Pattern.compile("Max open files +(\\d+)");
+    private static final Pattern LIMIT_PATTERN = Pattern.compile("Max open files +(\\d+)");
 
     /** The purpose of a connection, which determines how many descriptors it must leave free. */
     public enum Use {
@@ -39,11 +39,12 @@ public final class FileDescriptors {
          */
         GATEWAY;
 
+        /** Returns how many descriptors must stay free, given the process's limit on open files. */
         long reserve(long limit) {
             return switch (this) {
-                case MONITORING -> RESERVE / 2;
-                case CLIENT -> RESERVE;
-                case GATEWAY -> RESERVE + limit / 4;
+                case MONITORING -> RESERVED_DESCRIPTORS / 2;
+                case CLIENT -> RESERVED_DESCRIPTORS;
+                case GATEWAY -> RESERVED_DESCRIPTORS + limit / 4;
             };
         }
 
@@ -55,20 +56,21 @@ public final class FileDescriptors {
             return !(channel instanceof SharedSocket) || tryTake();
         }
 
-        /** Counts a new socket, or returns false if it would cut into the reserve. */
+        /** Takes a descriptor for a new socket, or returns false if too few would be left free. */
         public boolean tryTake() {
             return OF_PROCESS.tryTake(this, System.nanoTime());
         }
     }
 
+    /** The process's limit on file descriptors, and the number that are open. */
     record Count(long limit, long open) {
         static final Count UNLIMITED = new Count(Integer.MAX_VALUE, 0);
         static final Count NONE_LEFT = new Count(0, 0);
     }
 
-    private static final long RESERVE = 256;
+    private static final long RESERVED_DESCRIPTORS = 256;
 
-    /** Counting takes milliseconds, so one count admits up to this many connections. */
+    /** The maximum number of sockets admitted before the open descriptors are counted again. Counting takes milliseconds, which is too slow to do for every socket. */
     private static final long MAX_SOCKETS_PER_COUNT = 1_024;
 
     private static final long RECOUNT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -80,7 +82,7 @@ public final class FileDescriptors {
     private final Supplier<Count> counter;
     private Count lastCount = Count.NONE_LEFT;
     private long lastCountNanos = System.nanoTime() - RECOUNT_INTERVAL_NANOS;
-    private long takenSinceCount;
+    private long socketsSinceLastCount;
     private volatile long lastWarningNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
 
     FileDescriptors(Supplier<Count> counter) {
@@ -94,13 +96,13 @@ public final class FileDescriptors {
 
     synchronized boolean tryTake(Use use, long nowNanos) {
         if (!hasRoomFor(use)
-                && (takenSinceCount > 0 || nowNanos - lastCountNanos >= RECOUNT_INTERVAL_NANOS)) {
+                && (socketsSinceLastCount > 0 || nowNanos - lastCountNanos >= RECOUNT_INTERVAL_NANOS)) {
             lastCount = counter.get();
             lastCountNanos = nowNanos;
-            takenSinceCount = 0;
+            socketsSinceLastCount = 0;
         }
         if (hasRoomFor(use)) {
-            takenSinceCount++;
+            socketsSinceLastCount++;
             return true;
         }
         if (nowNanos - lastWarningNanos >= WARNING_INTERVAL_NANOS) {
@@ -117,7 +119,7 @@ public final class FileDescriptors {
      */
     private boolean hasRoomFor(Use use) {
         long spare = lastCount.limit - lastCount.open - use.reserve(lastCount.limit);
-        return takenSinceCount < MAX_SOCKETS_PER_COUNT && 2 * takenSinceCount < spare;
+        return socketsSinceLastCount < MAX_SOCKETS_PER_COUNT && 2 * socketsSinceLastCount < spare;
     }
 
     /** Counts the open descriptors. Without Linux's /proc, no limit is assumed. */
@@ -128,7 +130,7 @@ public final class FileDescriptors {
             return Count.UNLIMITED;
         }
         try (Stream<Path> open = Files.list(descriptors)) {
-            Matcher limit = LIMIT.matcher(Files.readString(limits));
+            Matcher limit = LIMIT_PATTERN.matcher(Files.readString(limits));
             return limit.find()
                     ? new Count(Long.parseLong(limit.group(1)), open.count())
                     : Count.UNLIMITED;

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * pipeline, so that partial requests do not count. Owned by the event loop.
  */
 public final class FirstRequestTimeout extends ChannelInboundHandlerAdapter {
-    static final long SECONDS = 10;
+    static final long TIMEOUT_SECONDS = 10;
 
     private final Runnable onFirstRequest;
     private @Nullable Future<?> timer;
@@ -33,7 +33,7 @@ public final class FirstRequestTimeout extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        timer = ctx.executor().schedule(() -> ctx.close(), SECONDS, TimeUnit.SECONDS);
+        timer = ctx.executor().schedule(() -> ctx.close(), TIMEOUT_SECONDS, TimeUnit.SECONDS);
         ctx.fireChannelActive();
     }
 

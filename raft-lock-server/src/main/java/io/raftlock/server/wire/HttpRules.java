@@ -51,7 +51,7 @@ public final class HttpRules extends ChannelDuplexHandler {
             this(HttpResponseStatus.BAD_REQUEST, message);
         }
 
-        /** Explains the cause of a failed request, whether the codec or a rule has refused it. */
+        /** Returns the violation for a failed request, whether Netty's codec or this handler rejected the request. */
         public static Violation of(Throwable cause) {
             if (cause instanceof Violation violation) {
                 return violation;

@@ -42,10 +42,10 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
      */
     private static final long RETRY_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final Executor threads;
+    private final Executor lookupExecutor;
     private final Service service;
     private final LongSupplier nanoTime;
-    private final ConcurrentMap<String, Name> names = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, HostEntry> hosts = new ConcurrentHashMap<>();
 
     /** The name service; may block. */
     interface Service {
@@ -59,14 +59,14 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
                 System::nanoTime);
     }
 
-    PeerResolver(Executor threads, Service service, LongSupplier nanoTime) {
-        this.threads = threads;
+    PeerResolver(Executor lookupExecutor, Service service, LongSupplier nanoTime) {
+        this.lookupExecutor = lookupExecutor;
         this.service = service;
         this.nanoTime = nanoTime;
     }
 
     /**
-     * Makes the JVM cache addresses for 1 s instead of 30 s, as a peer whose address has changed
+     * Makes the JVM forget resolved addresses after 1 s instead of 30 s, as a peer whose address has changed
      * cannot be reached until the old one expires. Must be called before the first name is
      * resolved.
      */
@@ -80,10 +80,10 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
         return new InetNameResolver(loop) {
             @Override
             protected void doResolve(String host, Promise<InetAddress> promise) throws Exception {
-                if (isLiteral(host)) {
+                if (isIpLiteral(host)) {
                     promise.setSuccess(InetAddress.getByName(host));
                 } else {
-                    names.computeIfAbsent(host, Name::new).find(loop, promise);
+                    hosts.computeIfAbsent(host, HostEntry::new).resolve(loop, promise);
                 }
             }
 
@@ -94,22 +94,23 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
         }.asAddressResolver();
     }
 
-    private static boolean isLiteral(String host) {
+    private static boolean isIpLiteral(String host) {
         return NetUtil.isValidIpV4Address(host) || host.indexOf(':') >= 0;
     }
 
-    private final class Name {
+    /** A host name, its last known addresses, and any lookup in progress. */
+    private final class HostEntry {
         private final String name;
         private @Nullable CompletableFuture<Void> lookup;
         private List<InetAddress> addresses = List.of();
         private int addressIndex;
         private long lastUsedNanos = nanoTime.getAsLong() - RETRY_WINDOW_NANOS;
 
-        Name(String name) {
+        HostEntry(String name) {
             this.name = name;
         }
 
-        void find(EventExecutor loop, Promise<InetAddress> promise) {
+        void resolve(EventExecutor loop, Promise<InetAddress> promise) {
             CompletableFuture<Void> unused =
                     startLookup()
                             .thenRun(
@@ -132,7 +133,7 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
         /** Starts a lookup, or returns the one that is under way. */
         private synchronized CompletableFuture<Void> startLookup() {
             if (lookup == null || lookup.isDone()) {
-                lookup = CompletableFuture.runAsync(this::lookUp, threads);
+                lookup = CompletableFuture.runAsync(this::lookUp, lookupExecutor);
             }
             return lookup;
         }

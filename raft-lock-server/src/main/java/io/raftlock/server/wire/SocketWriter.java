@@ -41,7 +41,7 @@ public final class SocketWriter {
     }
 
     /**
-     * Returns a writer that bypasses the pipeline, for a channel whose handlers do not transform
+     * Returns a writer that writes past the pipeline, directly to the socket. It is for a channel whose handlers do not transform
      * outgoing bytes.
      */
     public static SocketWriter past(Channel channel) {
@@ -50,7 +50,7 @@ public final class SocketWriter {
     }
 
     /**
-     * Returns a writer that uses the pipeline, for a channel whose handlers transform outgoing
+     * Returns a writer that writes through the pipeline, for a channel whose handlers transform outgoing
      * bytes, as TLS does.
      */
     public static SocketWriter through(Channel channel) {
@@ -67,7 +67,7 @@ public final class SocketWriter {
     public void send(ByteBuf bytes, Runnable whenDone) {
         boolean isDone;
         try {
-            isDone = sendNow(bytes, whenDone);
+            isDone = writeOrQueue(bytes, whenDone);
         } catch (IOException broken) {
             Sockets.close(channel);
             isDone = true;
@@ -83,7 +83,8 @@ public final class SocketWriter {
         return queuedBytes;
     }
 
-    private synchronized boolean sendNow(ByteBuf bytes, Runnable whenDone) throws IOException {
+    /** Writes as much as possible directly, and queues the rest on the event loop. Returns true if nothing was queued, in which case the caller must release the buffer and run {@code whenDone}. */
+    private synchronized boolean writeOrQueue(ByteBuf bytes, Runnable whenDone) throws IOException {
         if (socket == null && !channel.isOpen()) {
             // The event loop may have stopped, in which case Netty would log every write.
             return true;
@@ -94,11 +95,11 @@ public final class SocketWriter {
                 return true;
             }
         }
-        sendOnLoop(bytes, whenDone);
+        queueOnLoop(bytes, whenDone);
         return false;
     }
 
-    private void sendOnLoop(ByteBuf bytes, Runnable whenDone) {
+    private void queueOnLoop(ByteBuf bytes, Runnable whenDone) {
         int length = bytes.readableBytes();
         queuedBuffers++;
         queuedBytes += length;

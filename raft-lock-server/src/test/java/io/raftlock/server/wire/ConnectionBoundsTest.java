@@ -66,7 +66,7 @@ class ConnectionBoundsTest {
     void aConnectionWithoutARequestIsClosed() {
         open(new FirstRequestTimeout());
 
-        assertThat(isOpenAfter(FirstRequestTimeout.SECONDS - 1)).isTrue();
+        assertThat(isOpenAfter(FirstRequestTimeout.TIMEOUT_SECONDS - 1)).isTrue();
         assertThat(isOpenAfter(1)).isFalse();
     }
 
@@ -77,7 +77,7 @@ class ConnectionBoundsTest {
         channel.writeInbound("request");
 
         assertThat(channel.inboundMessages()).containsExactly("request");
-        assertThat(isOpenAfter(FirstRequestTimeout.SECONDS)).isTrue();
+        assertThat(isOpenAfter(FirstRequestTimeout.TIMEOUT_SECONDS)).isTrue();
     }
 
     @Test

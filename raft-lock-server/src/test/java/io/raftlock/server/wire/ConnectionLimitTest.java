@@ -41,7 +41,7 @@ class ConnectionLimitTest {
     void trustedCallersKeepTheirPlacesUntilTheyLeave() {
         List<Channel> users = fill("a", "a", "a", "a");
         users.forEach(limit::trust);
-        nowNanos += ConnectionLimit.GRACE_NANOS;
+        nowNanos += ConnectionLimit.HANDSHAKE_ALLOWANCE_NANOS;
         assertThat(connect("b").isOpen()).isFalse();
         assertThat(users).allMatch(Channel::isOpen);
 
@@ -54,7 +54,7 @@ class ConnectionLimitTest {
         fill("flood", "flood", "flood", "flood");
         Channel slow = connect("b");
         for (int round = 0; round < 100; round++) {
-            nowNanos += ConnectionLimit.GRACE_NANOS / 10;
+            nowNanos += ConnectionLimit.HANDSHAKE_ALLOWANCE_NANOS / 10;
             connect("flood");
         }
         assertThat(slow.isOpen()).isTrue();
@@ -66,7 +66,7 @@ class ConnectionLimitTest {
         List<Channel> strangers = fill("d", "a", "c", "b");
         assertThat(connect("e").isOpen()).isFalse();
 
-        nowNanos += ConnectionLimit.GRACE_NANOS;
+        nowNanos += ConnectionLimit.HANDSHAKE_ALLOWANCE_NANOS;
         assertThat(connect("e").isOpen()).isTrue();
         assertThat(strangers).map(Channel::isOpen).containsExactly(false, true, true, true);
 
