@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 /**
  * The status of the certificates that a node is using.
  *
- * @param ca the validity of the first CA in the node's chain to expire
- * @param isRenewalRefused whether the files have changed but cannot be used
+ * @param ca the validity of whichever CA in the node's certificate chain expires first
+ * @param isRenewalRefused whether the certificate, key or CA files have changed but cannot be used
  */
 public record CertificateStatus(Validity node, Validity ca, boolean isRenewalRefused) {
 

@@ -23,7 +23,7 @@ final class Der {
 
     private static final int CONTEXT_SEQUENCE = 0xA0;
 
-    private static final DateTimeFormatter SECONDS =
+    private static final DateTimeFormatter TIME_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
     /** The first instant that cannot be encoded with a two-digit year. */
@@ -32,23 +32,23 @@ final class Der {
     private Der() {}
 
     static byte[] sequence(byte[]... values) {
-        return value(SEQUENCE, values);
+        return encode(SEQUENCE, values);
     }
 
     static byte[] context(int number, byte[]... values) {
-        return value(CONTEXT + number, values);
+        return encode(CONTEXT + number, values);
     }
 
     static byte[] contextSequence(int number, byte[]... values) {
-        return value(CONTEXT_SEQUENCE + number, values);
+        return encode(CONTEXT_SEQUENCE + number, values);
     }
 
     static byte[] booleanTrue() {
-        return value(BOOLEAN, new byte[] {(byte) 0xFF});
+        return encode(BOOLEAN, new byte[] {(byte) 0xFF});
     }
 
     static byte[] integer(BigInteger number) {
-        return value(INTEGER, number.toByteArray());
+        return encode(INTEGER, number.toByteArray());
     }
 
     /**
@@ -57,18 +57,18 @@ final class Der {
      * @param unusedBits the number of unused bits in the last byte
      */
     static byte[] bits(int unusedBits, byte[] bytes) {
-        return value(BIT_STRING, new byte[] {(byte) unusedBits}, bytes);
+        return encode(BIT_STRING, new byte[] {(byte) unusedBits}, bytes);
     }
 
     static byte[] octets(byte[] bytes) {
-        return value(OCTET_STRING, bytes);
+        return encode(OCTET_STRING, bytes);
     }
 
     static byte[] time(Instant time) {
-        String text = SECONDS.format(time);
+        String text = TIME_FORMAT.format(time);
         return time.isBefore(YEAR_2050)
-                ? value(UTC_TIME, text.substring(2).getBytes(StandardCharsets.US_ASCII))
-                : value(GENERALIZED_TIME, text.getBytes(StandardCharsets.US_ASCII));
+                ? encode(UTC_TIME, text.substring(2).getBytes(StandardCharsets.US_ASCII))
+                : encode(GENERALIZED_TIME, text.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Encodes an identifier such as {@code 2.5.29.15}. */
@@ -76,8 +76,8 @@ final class Der {
         String[] parts = dotted.split("\\.", -1);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(Integer.parseInt(parts[0]) * 40 + Integer.parseInt(parts[1]));
-        for (int at = 2; at < parts.length; at++) {
-            int number = Integer.parseInt(parts[at]);
+        for (int i = 2; i < parts.length; i++) {
+            int number = Integer.parseInt(parts[i]);
             for (int shift = 28; shift > 0; shift -= 7) {
                 if ((number >> shift) != 0) {
                     out.write(0x80 | ((number >> shift) & 0x7F));
@@ -85,10 +85,10 @@ final class Der {
             }
             out.write(number & 0x7F);
         }
-        return value(OBJECT_IDENTIFIER, out.toByteArray());
+        return encode(OBJECT_IDENTIFIER, out.toByteArray());
     }
 
-    private static byte[] value(int tag, byte[]... parts) {
+    private static byte[] encode(int tag, byte[]... parts) {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         for (byte[] part : parts) {
             content.writeBytes(part);
@@ -99,10 +99,10 @@ final class Der {
         if (length < 0x80) {
             out.write(length);
         } else {
-            byte[] digits = BigInteger.valueOf(length).toByteArray();
-            int zeros = digits[0] == 0 ? 1 : 0;
-            out.write(0x80 | (digits.length - zeros));
-            out.write(digits, zeros, digits.length - zeros);
+            byte[] lengthBytes = BigInteger.valueOf(length).toByteArray();
+            int leadingZeros = lengthBytes[0] == 0 ? 1 : 0;
+            out.write(0x80 | (lengthBytes.length - leadingZeros));
+            out.write(lengthBytes, leadingZeros, lengthBytes.length - leadingZeros);
         }
         out.writeBytes(content.toByteArray());
         return out.toByteArray();

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Warns of expiring certificates at once, and then daily. For one thread at a time. */
+/** Warns of expiring certificates at once, and then daily. Not thread-safe. */
 final class ExpiryLog {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryLog.class);
     private static final Duration REPEAT_INTERVAL = Duration.ofDays(1);

@@ -51,12 +51,12 @@ final class HandshakeLog {
     }
 
     private void log(String line) {
-        if (isDue(line)) {
+        if (shouldLog(line)) {
             LOG.warn(OneLine.of(line));
         }
     }
 
-    private synchronized boolean isDue(String line) {
+    private synchronized boolean shouldLog(String line) {
         long now = System.nanoTime();
         Long lastLoggedNanos = loggedNanos.get(line);
         if (lastLoggedNanos != null && now - lastLoggedNanos < REPEAT_INTERVAL_NANOS) {

@@ -33,18 +33,18 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS for a node's ports; only TLS 1.3 is supported. Changed files are reloaded within seconds,
+ * TLS for a node's ports; only TLS 1.3 is supported. Changed certificate, key and CA files are reloaded within seconds,
  * without closing open connections.
  */
 public final class NodeTls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
     private static final long RELOAD_INTERVAL_SECONDS = 2;
 
-    /** Generous, because many clients may connect at once after a failover. */
+    /** The handshake timeout for clients. It is generous, because many clients may connect at once after a failover. */
     private static final Duration CLIENT_HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * Short, because the Raft port has few connection slots and elections wait for these
+     * The handshake timeout between nodes. It is short, because the Raft port has few connection slots and elections wait for these
      * handshakes.
      */
     private static final Duration NODE_HANDSHAKE_TIMEOUT = Duration.ofSeconds(3);
@@ -53,29 +53,29 @@ public final class NodeTls implements AutoCloseable {
      * The size of each handshake pool. A handshake takes about a millisecond of CPU time. The cap
      * leaves processors for the rest of the node.
      */
-    private static final int THREADS =
+    private static final int HANDSHAKE_THREADS =
             Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
     /** The TLS contexts built from the files, for each port and for outbound connections. */
     private record Contexts(
-            SslContext clients,
-            SslContext admin,
-            SslContext nodes,
-            TlsClient toNodes,
-            TlsClient anonymous,
+            SslContext optionalClientAuth,
+            SslContext noClientAuth,
+            SslContext inboundFromNodes,
+            TlsClient outboundToNodes,
+            TlsClient outboundAnonymous,
             X509Certificate certificate,
             Validity ca) {}
 
     private final Tls settings;
-    private final boolean requiresUsage;
+    private final boolean requiresExtendedKeyUsage;
     private final List<String> hosts;
     private final ExpiryLog expiryLog = new ExpiryLog();
     private final Reloaded<Contexts> contexts;
     private final HandshakeLog log = new HandshakeLog();
-    private final ExecutorService threads = pool(THREADS, "tls");
+    private final ExecutorService handshakePool = pool(HANDSHAKE_THREADS, "tls");
 
     /** A separate pool, so that a storm of client handshakes cannot delay an election. */
-    private final ExecutorService nodeThreads = pool(THREADS, "tls-raft");
+    private final ExecutorService nodeHandshakePool = pool(HANDSHAKE_THREADS, "tls-raft");
 
     private final ScheduledExecutorService reloader =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tls-files", true));
@@ -92,19 +92,19 @@ public final class NodeTls implements AutoCloseable {
     /**
      * Loads the certificate, key and CA files.
      *
-     * @param requiresUsage whether certificates of nodes must have an extended key usage
+     * @param requiresExtendedKeyUsage whether certificates of nodes must have an extended key usage
      * @param hosts the hosts by which others connect to this node
      * @throws ConfigException if a file cannot be used
      */
-    public NodeTls(Tls settings, boolean requiresUsage, List<String> hosts) {
-        this.requiresUsage = requiresUsage;
+    public NodeTls(Tls settings, boolean requiresExtendedKeyUsage, List<String> hosts) {
+        this.requiresExtendedKeyUsage = requiresExtendedKeyUsage;
         this.settings = settings;
         this.hosts = hosts.stream().distinct().toList();
         try {
             contexts =
                     new Reloaded<>(
                             List.of(settings.certificate(), settings.key(), settings.authority()),
-                            () -> read(settings, requiresUsage),
+                            () -> read(settings, requiresExtendedKeyUsage),
                             this::renew);
         } catch (IllegalArgumentException invalid) {
             throw new ConfigException("tls", String.valueOf(invalid.getMessage()));
@@ -116,11 +116,11 @@ public final class NodeTls implements AutoCloseable {
                 .forEach(host -> LOG.warn("{}", hostMismatch(settings, certificate, host)));
         ScheduledFuture<?> unused =
                 reloader.scheduleWithFixedDelay(
-                        this::look, 0, RELOAD_INTERVAL_SECONDS, TimeUnit.SECONDS);
+                        this::reloadAndCheckExpiry, 0, RELOAD_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Reloads changed files, and warns about expiring certificates. */
-    synchronized void look() {
+    synchronized void reloadAndCheckExpiry() {
         contexts.look();
         expiryLog.check(status(), Instant.now());
     }
@@ -130,7 +130,7 @@ public final class NodeTls implements AutoCloseable {
      * current one covers.
      */
     private Contexts renew(Contexts currentContexts) {
-        Contexts newContexts = read(settings, requiresUsage);
+        Contexts newContexts = read(settings, requiresExtendedKeyUsage);
         for (String host : hosts) {
             if (PeerCertificate.isFor(currentContexts.certificate(), host)
                     && !PeerCertificate.isFor(newContexts.certificate(), host)) {
@@ -176,12 +176,12 @@ public final class NodeTls implements AutoCloseable {
     /**
      * Checks whether the files can be used.
      *
-     * @param requiresUsage whether certificates of nodes must have an extended key usage
+     * @param requiresExtendedKeyUsage whether certificates of nodes must have an extended key usage
      * @throws ConfigException if not
      */
-    public static void check(Tls settings, boolean requiresUsage) {
+    public static void check(Tls settings, boolean requiresExtendedKeyUsage) {
         try {
-            Contexts unused = read(settings, requiresUsage);
+            Contexts unused = read(settings, requiresExtendedKeyUsage);
         } catch (IllegalArgumentException invalid) {
             throw new ConfigException("tls", String.valueOf(invalid.getMessage()));
         }
@@ -200,11 +200,11 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
-    private static Contexts read(Tls settings, boolean requiresUsage) {
+    private static Contexts read(Tls settings, boolean requiresExtendedKeyUsage) {
         Identity identity = Identity.read(settings.certificate(), settings.key());
         List<X509Certificate> authorities = new PemFile(settings.authority()).certificates();
         PeerTrust trust = PeerTrust.of(authorities);
-        PeerTrust nodeTrust = requiresUsage ? trust.forNodes() : trust.forNodesWithOptionalUsage();
+        PeerTrust nodeTrust = requiresExtendedKeyUsage ? trust.forNodes() : trust.forNodesWithOptionalUsage();
         try {
             nodeTrust.checkClientTrusted(
                     identity.chain().toArray(X509Certificate[]::new),
@@ -245,27 +245,27 @@ public final class NodeTls implements AutoCloseable {
 
     /** Returns TLS for the client port, where a client certificate is optional. */
     public TlsPort clientPort() {
-        return port("client port", Contexts::clients, threads, CLIENT_HANDSHAKE_TIMEOUT);
+        return port("client port", Contexts::optionalClientAuth, handshakePool, CLIENT_HANDSHAKE_TIMEOUT);
     }
 
     /** Returns TLS for the HTTP API port, where a client certificate is optional. */
     public TlsPort apiPort() {
-        return port("API port", Contexts::clients, threads, CLIENT_HANDSHAKE_TIMEOUT);
+        return port("API port", Contexts::optionalClientAuth, handshakePool, CLIENT_HANDSHAKE_TIMEOUT);
     }
 
     /** Returns TLS for the Redis port, which asks for no certificate. */
     public TlsPort redisPort() {
-        return port("Redis port", Contexts::admin, threads, CLIENT_HANDSHAKE_TIMEOUT);
+        return port("Redis port", Contexts::noClientAuth, handshakePool, CLIENT_HANDSHAKE_TIMEOUT);
     }
 
     /** Returns TLS for the admin port, which asks for no certificate. */
     public TlsPort adminPort() {
-        return port("HTTP port", Contexts::admin, threads, CLIENT_HANDSHAKE_TIMEOUT);
+        return port("HTTP port", Contexts::noClientAuth, handshakePool, CLIENT_HANDSHAKE_TIMEOUT);
     }
 
     /** Returns TLS for the Raft port, where peers must present a server certificate. */
     public TlsPort nodePort() {
-        return port("raft port", Contexts::nodes, nodeThreads, NODE_HANDSHAKE_TIMEOUT);
+        return port("raft port", Contexts::inboundFromNodes, nodeHandshakePool, NODE_HANDSHAKE_TIMEOUT);
     }
 
     private TlsPort port(
@@ -287,24 +287,24 @@ public final class NodeTls implements AutoCloseable {
      * Returns an executor that skips handshake tasks once the caller has disconnected. In a
      * connection storm, that wasted work would make later callers time out too.
      */
-    static Executor whileOpen(Channel caller, Executor threads) {
-        return step ->
-                threads.execute(
+    static Executor whileOpen(Channel caller, Executor handshakePool) {
+        return task ->
+                handshakePool.execute(
                         () -> {
                             if (caller.isOpen()) {
-                                step.run();
+                                task.run();
                             }
                         });
     }
 
     /** Returns TLS for connections to other nodes. */
     public TlsLinks links() {
-        return links(Contexts::toNodes, nodeThreads);
+        return links(Contexts::outboundToNodes, nodeHandshakePool);
     }
 
     /** Returns TLS for connections opened on a caller's behalf, which present no certificate. */
     public TlsLinks anonymousLinks() {
-        return links(Contexts::anonymous, threads);
+        return links(Contexts::outboundAnonymous, handshakePool);
     }
 
     private TlsLinks links(Function<Contexts, TlsClient> client, Executor executor) {
@@ -324,7 +324,7 @@ public final class NodeTls implements AutoCloseable {
     @Override
     public void close() {
         reloader.shutdownNow();
-        threads.shutdownNow();
-        nodeThreads.shutdownNow();
+        handshakePool.shutdownNow();
+        nodeHandshakePool.shutdownNow();
     }
 }

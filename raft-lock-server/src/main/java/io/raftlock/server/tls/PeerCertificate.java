@@ -132,15 +132,13 @@ public final class PeerCertificate {
     }
 
     /**
-     * Returns the most specific common name: alice in {@code CN=alice,CN=Users,DC=example}. Empty
-     * if that name is not a string or is one of several in its relative distinguished name, because
-     * a less specific name would identify somebody else.
+     * Returns the most specific common name: alice in {@code CN=alice,CN=Users,DC=example}. Returns empty if that name is not a string, or if its relative distinguished name has several common names. There is no fallback to a less specific name, which would identify somebody else.
      */
     static Optional<String> commonName(X500Principal subject) {
         try {
             LdapName name = new LdapName(subject.getName());
-            for (int at = name.size() - 1; at >= 0; at--) {
-                Attribute values = name.getRdn(at).toAttributes().get("CN");
+            for (int i = name.size() - 1; i >= 0; i--) {
+                Attribute values = name.getRdn(i).toAttributes().get("CN");
                 if (values != null) {
                     return values.size() == 1 && values.get() instanceof String text
                             ? Optional.of(text)

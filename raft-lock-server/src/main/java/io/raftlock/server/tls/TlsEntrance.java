@@ -14,15 +14,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The first handler on a TLS port. Later handlers do not see the connection, and so send nothing,
- * until it is secured. Owned by the event loop.
+ * The first handler on a TLS port, which tells TLS from plaintext by the first byte. Later handlers do not see a TLS connection, and so send nothing, until its handshake has succeeded. Owned by the event loop.
  */
 final class TlsEntrance extends ChannelInboundHandlerAdapter {
     /**
      * The first byte of every TLS connection; protocol frames and HTTP requests never begin with
      * it.
      */
-    static final byte HANDSHAKE = 22;
+    static final byte HANDSHAKE_RECORD_TYPE = 22;
 
     private final TlsPort port;
     private final Consumer<ChannelPipeline> refusePlaintext;
@@ -52,7 +51,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
             return;
         }
         hasReceivedFirstByte = true;
-        if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE) {
+        if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD_TYPE) {
             stopTimer();
             ctx.pipeline().addFirst(port.handler(ctx.channel()));
             ctx.pipeline().fireChannelRead(bytes);

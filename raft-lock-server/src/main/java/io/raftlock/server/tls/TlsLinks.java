@@ -17,19 +17,19 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class TlsLinks {
     /** Creates the TLS handler for a connection. */
-    interface Handlers {
+    interface HandlerFactory {
         SslHandler handler(ByteBufAllocator allocator, String host, int port);
     }
 
-    private final Handlers handlers;
+    private final HandlerFactory handlerFactory;
     private final boolean isOptional;
     private final HandshakeLog log;
 
     /** The addresses whose next connection uses plaintext. */
     private final Set<String> plaintextAddresses = ConcurrentHashMap.newKeySet();
 
-    TlsLinks(Handlers handlers, boolean isOptional, HandshakeLog log) {
-        this.handlers = handlers;
+    TlsLinks(HandlerFactory handlerFactory, boolean isOptional, HandshakeLog log) {
+        this.handlerFactory = handlerFactory;
         this.isOptional = isOptional;
         this.log = log;
     }
@@ -38,19 +38,19 @@ public final class TlsLinks {
     public void secure(ChannelPipeline pipeline, String host, int port) {
         String node = host + ":" + port;
         if (plaintextAddresses.contains(node)) {
-            pipeline.addLast(new PlainLink(node));
+            pipeline.addLast(new RetryTlsAfterClose(node));
             return;
         }
         String name = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-        pipeline.addLast(handlers.handler(pipeline.channel().alloc(), name, port));
-        pipeline.addLast(new SecuredLink(node));
+        pipeline.addLast(handlerFactory.handler(pipeline.channel().alloc(), name, port));
+        pipeline.addLast(new TlsFailureHandler(node));
     }
 
     /** Logs a connection's TLS failure, or makes the next connection fall back to plaintext. */
-    private final class SecuredLink extends ChannelInboundHandlerAdapter {
+    private final class TlsFailureHandler extends ChannelInboundHandlerAdapter {
         private final String node;
 
-        SecuredLink(String node) {
+        TlsFailureHandler(String node) {
             this.node = node;
         }
 
@@ -93,10 +93,10 @@ public final class TlsLinks {
     /**
      * Makes the next connection try TLS again, since the node may have restarted with TLS enabled.
      */
-    private final class PlainLink extends ChannelInboundHandlerAdapter {
+    private final class RetryTlsAfterClose extends ChannelInboundHandlerAdapter {
         private final String node;
 
-        PlainLink(String node) {
+        RetryTlsAfterClose(String node) {
             this.node = node;
         }
 

@@ -12,7 +12,7 @@ import java.util.function.Function;
 /** TLS on one port of a node. */
 public final class TlsPort {
     private final String name;
-    private final Function<Channel, SslHandler> handlers;
+    private final Function<Channel, SslHandler> handlerFactory;
     private final Duration timeout;
     private final boolean allowsPlaintext;
     private final HandshakeLog log;
@@ -26,30 +26,30 @@ public final class TlsPort {
      */
     TlsPort(
             String name,
-            Function<Channel, SslHandler> handlers,
+            Function<Channel, SslHandler> handlerFactory,
             Duration timeout,
             boolean allowsPlaintext,
             HandshakeLog log) {
         this.name = name;
-        this.handlers = handlers;
+        this.handlerFactory = handlerFactory;
         this.timeout = timeout;
         this.allowsPlaintext = allowsPlaintext;
         this.log = log;
     }
 
     /**
-     * Returns the handler that must come first in a new connection's pipeline. Later handlers see
+     * Returns the entrance of a new connection's pipeline: the handler that must come first, and that starts the TLS handshake. Later handlers see
      * the channel become active once it is secured.
      *
-     * @param refusal replaces the serving handlers with one that explains the refusal to a
+     * @param refusePlaintext replaces the serving handlers with one that explains the refusal to a
      *     plaintext caller, if the protocol allows
      */
-    public ChannelHandler entrance(Consumer<ChannelPipeline> refusal) {
-        return new TlsEntrance(this, refusal);
+    public ChannelHandler entrance(Consumer<ChannelPipeline> refusePlaintext) {
+        return new TlsEntrance(this, refusePlaintext);
     }
 
     SslHandler handler(Channel caller) {
-        SslHandler handler = handlers.apply(caller);
+        SslHandler handler = handlerFactory.apply(caller);
         handler.setHandshakeTimeoutMillis(timeout.toMillis());
         return handler;
     }

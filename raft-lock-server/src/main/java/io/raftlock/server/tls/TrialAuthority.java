@@ -62,9 +62,11 @@ public final class TrialAuthority {
         X500Principal name = principal(COMMON_NAME);
         byte[] extensions =
                 Der.sequence(
+                        // Basic constraints: this is a CA.
                         extension("2.5.29.19", true, Der.sequence(Der.booleanTrue())),
                         // Key usage: signing certificates and revocation lists.
                         extension("2.5.29.15", true, Der.bits(1, new byte[] {0b0000_0110})),
+                        // Subject key identifier.
                         extension("2.5.29.14", false, Der.octets(keyIdentifier(keys.getPublic()))));
         X509Certificate certificate =
                 sign(name, name, keys.getPublic(), from, until, extensions, keys.getPrivate());
@@ -82,16 +84,18 @@ public final class TrialAuthority {
      * @param hosts names and addresses under which others connect to it
      */
     public Identity node(String id, List<String> hosts, Instant from, Instant until) {
-        byte[][] names = hosts.stream().map(TrialAuthority::host).toArray(byte[][]::new);
+        byte[][] names = hosts.stream().map(TrialAuthority::alternativeName).toArray(byte[][]::new);
         return issue(
                 id,
                 SERVER_AUTH_OID,
+                // Subject alternative names.
                 extension("2.5.29.17", false, Der.sequence(names)),
                 from,
                 until);
     }
 
-    private static byte[] host(String host) {
+    /** Encodes the host as a DNS name (tag 2) or an IP address (tag 7). */
+    private static byte[] alternativeName(String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         return address == null
                 ? Der.context(2, host.getBytes(StandardCharsets.US_ASCII))
@@ -111,7 +115,9 @@ public final class TrialAuthority {
                 Der.sequence(
                         // Key usage: signing handshakes.
                         extension("2.5.29.15", true, Der.bits(7, new byte[] {(byte) 0b1000_0000})),
+                        // Extended key usage.
                         extension("2.5.29.37", false, Der.sequence(Der.identifier(usageOid))),
+                        // Authority key identifier.
                         extension(
                                 "2.5.29.35",
                                 false,

@@ -28,8 +28,7 @@ public record Validity(Instant from, Instant until) {
     }
 
     /**
-     * Returns the validity of the CA that expires first, from the issuer of the chain's first
-     * certificate up to a trusted one. Other trusted CAs, such as one that is being retired, do not
+     * Returns the validity of the earliest-expiring CA on the path from the chain's leaf certificate to a trusted CA. Other trusted CAs, such as one that is being retired, do not
      * count.
      */
     static Validity ofIssuers(List<X509Certificate> chain, List<X509Certificate> trustedCas) {
@@ -44,7 +43,7 @@ public record Validity(Instant from, Instant until) {
             }
             current = next.get();
         }
-        // A certificate may be trusted itself, without its issuer.
+        // The path is empty if the leaf certificate is trusted directly.
         return path.isEmpty() ? of(current) : Collections.min(path, BY_EXPIRY);
     }
 

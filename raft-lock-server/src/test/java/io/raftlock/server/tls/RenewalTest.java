@@ -66,8 +66,8 @@ class RenewalTest {
 
     private void assertRefused(NodeTls tls, Identity renewed, String reason) {
         files.write("n1", renewed);
-        tls.look();
-        tls.look();
+        tls.reloadAndCheckExpiry();
+        tls.reloadAndCheckExpiry();
         assertInUse(tls, TOMORROW);
         assertThat(tls.status().isRenewalRefused()).isTrue();
         assertThat(log.lines()).last().asString().contains(reason);
@@ -94,7 +94,7 @@ class RenewalTest {
                     "is not the key of the certificate");
 
             files.write("n1", renewed);
-            tls.look();
+            tls.reloadAndCheckExpiry();
 
             assertInUse(tls, LATER);
             assertThat(tls.status().isRenewalRefused()).isFalse();
@@ -107,13 +107,13 @@ class RenewalTest {
             Identity renewed = node(HOSTS, YESTERDAY, LATER);
             String key = TrialAuthority.keyPem(renewed);
             Files.writeString(files.certificate("n1"), TrialAuthority.certificatePem(renewed));
-            tls.look();
+            tls.reloadAndCheckExpiry();
             Files.writeString(files.key("n1"), key.substring(0, key.length() / 2));
-            tls.look();
+            tls.reloadAndCheckExpiry();
             assertInUse(tls, TOMORROW);
 
             Files.writeString(files.key("n1"), key);
-            tls.look();
+            tls.reloadAndCheckExpiry();
 
             assertInUse(tls, LATER);
         }
@@ -124,8 +124,8 @@ class RenewalTest {
     void aRenewalFromAClockThatIsAheadIsUsedOnceItIsValid() {
         try (NodeTls tls = start(HOSTS)) {
             files.write("n1", node(HOSTS, Instant.now().plusSeconds(2), LATER));
-            tls.look();
-            tls.look();
+            tls.reloadAndCheckExpiry();
+            tls.reloadAndCheckExpiry();
 
             Await.until(
                     "the renewal is in use",
@@ -144,7 +144,7 @@ class RenewalTest {
                     .contains("not for 10.0.0.1", "name IP:10.0.0.1");
 
             files.write("n1", node(HOSTS.subList(0, 1), YESTERDAY, LATER));
-            tls.look();
+            tls.reloadAndCheckExpiry();
 
             assertInUse(tls, LATER);
         }
