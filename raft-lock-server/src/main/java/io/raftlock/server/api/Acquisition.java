@@ -18,26 +18,23 @@ import java.util.concurrent.Future;
  * One HTTP attempt at an acquire. It sends the request, waits, and then <em>settles</em> the
  * acquire by either accepting the grant or giving up. Owned by the API's thread.
  *
- * <p>A retry may be in progress at another node, and a cancel also ends a hold, so an attempt that
- * gives up must not cancel a grant that another attempt has reported. Both ways of settling
+ * <p>Another attempt at the same acquire may be in progress at another node. Cancelling a granted acquire releases the lock, so an attempt that gives up must not cancel a grant that the other attempt has already reported to the caller. Both ways of settling
  * therefore use the {@linkplain RequestNumber#spare spare request number}, under which the cluster
  * executes only one command: giving up cancels the acquire, and accepting sends a no-op cancel. A
- * keep-alive then reveals which came first.
+ * keep-alive then reveals which of the two commands was executed.
  *
  * <p>If the caller disconnects or wants to keep its place in the queue, the attempt leaves the
- * acquire unsettled. The leader then cancels it with the spare number, unless a retry polls it
- * within the reconnect grace period.
+ * acquire unsettled. The leader then cancels the acquire with the spare number, unless a retry resumes polling within the reconnect grace period.
  */
 final class Acquisition {
+    /** A request number that matches no acquire, so that cancelling it has no effect. */
     private static final long NO_ACQUIRE = 0;
+
     private static final long MIN_POLL_MILLIS = 100;
     private static final long MAX_POLL_MILLIS = 1_000;
 
-    /**
-     * The refusals of a wait that are reported as they are, because they say more than "not
-     * granted".
-     */
-    private static final List<ErrorCode> WAIT_REFUSALS =
+    /** The reasons for ending a wait that are passed on to the caller. Any other reason is reported as "not granted". */
+    private static final List<ErrorCode> REPORTED_REFUSALS =
             List.of(ErrorCode.TOO_MANY_PERMITS, ErrorCode.DENIED, ErrorCode.DEADLOCK);
 
     private final Gateway gateway;
@@ -45,7 +42,7 @@ final class Acquisition {
     private final SessionKey session;
     private final RequestNumber number;
     private final LockRequest lock;
-    private final boolean keepsPlace;
+    private final boolean keepsPlaceInQueue;
 
     /** Completes when the wait is over: with true if the lock was granted. */
     private final CompletableFuture<Boolean> waitResult = new CompletableFuture<>();
@@ -59,22 +56,22 @@ final class Acquisition {
             SessionKey session,
             RequestNumber number,
             LockRequest lock,
-            boolean keepsPlace) {
+            boolean keepsPlaceInQueue) {
         this.gateway = gateway;
         this.call = call;
         this.session = session;
         this.number = number;
         this.lock = lock;
-        this.keepsPlace = keepsPlace;
+        this.keepsPlaceInQueue = keepsPlaceInQueue;
     }
 
     CompletableFuture<ObjectNode> run(long waitMillis) {
         gateway.watch(session, number.value(), this::onPush, waitResult);
         Future<?> timeout = gateway.schedule(() -> waitResult.complete(false), waitMillis);
-        call.abandoned().thenRun(() -> waitResult.complete(false));
-        return acquire(waitMillis > 0 || keepsPlace)
+        call.disconnected().thenRun(() -> waitResult.complete(false));
+        return acquire(waitMillis > 0 || keepsPlaceInQueue)
                 .exceptionally(this::recoverOrThrow)
-                .thenCompose(this::conclude)
+                .thenCompose(this::awaitAndSettle)
                 .whenComplete(
                         (grant, failure) -> {
                             timeout.cancel(false);
@@ -84,12 +81,12 @@ final class Acquisition {
 
     private Response recoverOrThrow(Throwable failure) {
         ApiError error = ApiError.of(failure);
-        if (keepsPlace && error.is(ErrorCode.ALREADY_COMPLETED)) {
+        if (keepsPlaceInQueue && error.is(ErrorCode.ALREADY_COMPLETED)) {
             // A long wait can outlast the stored response for its request id. Treat the acquire as
             // queued until a keep-alive reveals its state.
             return new Response.Queued(0);
         }
-        throw error.is(ErrorCode.CANCELLED) ? notHeld() : error;
+        throw error.is(ErrorCode.CANCELLED) ? notGrantedError() : error;
     }
 
     private CompletableFuture<Response> acquire(boolean mayQueue) {
@@ -98,41 +95,41 @@ final class Acquisition {
                         session.id(), number.value(), number.answeredUpTo(), mayQueue, lock));
     }
 
-    private CompletableFuture<ObjectNode> conclude(Response firstResponse) {
+    private CompletableFuture<ObjectNode> awaitAndSettle(Response firstResponse) {
         CompletableFuture<Boolean> isGranted = CompletableFuture.completedFuture(true);
         if (firstResponse instanceof Response.Queued) {
             isGranted = waitResult;
             pollLater();
         }
         return isGranted
-                .thenCompose(this::settleOrLeave)
+                .thenCompose(this::settleOrLeaveForRetry)
                 .exceptionally(
                         failure -> {
-                            throw ApiError.of(failure).afterEffect();
+                            throw ApiError.of(failure).asUnknownOutcome();
                         })
-                .thenApply(settled -> outcome(settled.orElseThrow(this::stillWaiting)));
+                .thenApply(settled -> outcome(settled.orElseThrow(this::stillWaitingError)));
     }
 
     /**
      * Returns the keep-alive response that shows how the acquire was settled, or empty if it was
      * left unsettled.
      */
-    private CompletableFuture<Optional<Response.KeptAlive>> settleOrLeave(boolean isGranted) {
-        if (isGranted && !call.abandoned().isDone()) {
+    private CompletableFuture<Optional<Response.KeptAlive>> settleOrLeaveForRetry(boolean isGranted) {
+        if (isGranted && !call.disconnected().isDone()) {
             return settleAndConfirm(true);
         }
         // The keep-alive detects a grant whose push is late, and restarts the reconnect grace
         // period.
         return keepAlive()
                 .thenCompose(
-                        alive -> {
-                            boolean isHeld = !alive.grants().isEmpty();
+                        keptAlive -> {
+                            boolean isHeld = !keptAlive.grants().isEmpty();
                             if (!gateway.leaderExpiresAcquires()
-                                    || alive.gone().contains(number.value())
-                                    || ((isHeld || !keepsPlace) && !call.abandoned().isDone())) {
+                                    || keptAlive.gone().contains(number.value())
+                                    || ((isHeld || !keepsPlaceInQueue) && !call.disconnected().isDone())) {
                                 return settleAndConfirm(isHeld);
                             }
-                            gateway.callerLeft(call.caller(), session, number.value());
+                            gateway.reportCallerLeft(call.caller(), session, number.value());
                             return CompletableFuture.completedFuture(Optional.empty());
                         });
     }
@@ -154,7 +151,7 @@ final class Acquisition {
     }
 
     /** Resends the acquire to learn why it ended, since a retry returns its final outcome. */
-    private void askWhyGone() {
+    private void askWhyAcquireEnded() {
         acquire(true)
                 .whenComplete(
                         (answer, failure) -> {
@@ -167,15 +164,14 @@ final class Acquisition {
     }
 
     private void onRefused(ApiError why) {
-        if (WAIT_REFUSALS.stream().anyMatch(why::is)) {
+        if (REPORTED_REFUSALS.stream().anyMatch(why::is)) {
             refusal = why;
         }
         waitResult.complete(false);
     }
 
     /**
-     * Schedules a poll. Polls recover pushes that were lost with a link, and keep the session
-     * alive.
+     * Schedules a poll. Polling keeps the session alive, and detects a result whose push was lost when a connection to the leader closed.
      */
     private void pollLater() {
         gateway.schedule(
@@ -189,13 +185,13 @@ final class Acquisition {
         }
         keepAlive()
                 .whenComplete(
-                        (alive, failure) -> {
+                        (keptAlive, failure) -> {
                             if (failure != null) {
                                 waitResult.completeExceptionally(failure);
-                            } else if (!alive.grants().isEmpty()) {
+                            } else if (!keptAlive.grants().isEmpty()) {
                                 waitResult.complete(true);
-                            } else if (alive.gone().contains(number.value())) {
-                                askWhyGone();
+                            } else if (keptAlive.gone().contains(number.value())) {
+                                askWhyAcquireEnded();
                             } else {
                                 pollLater();
                             }
@@ -214,19 +210,19 @@ final class Acquisition {
                             if (!error.is(ErrorCode.ALREADY_COMPLETED)) {
                                 throw error;
                             }
-                            // The id has left the session's retry window, so no attempt can cancel
-                            // the acquire now.
+                            // The request id is too old to be retried, so no attempt can cancel the
+                            // acquire now.
                             return new Response.Done();
                         });
     }
 
-    private ObjectNode outcome(Response.KeptAlive alive) {
-        if (alive.gone().contains(number.value())) {
-            throw refusal == null ? notHeld() : refusal;
+    private ObjectNode outcome(Response.KeptAlive keptAlive) {
+        if (keptAlive.gone().contains(number.value())) {
+            throw refusal == null ? notGrantedError() : refusal;
         }
-        return alive.grants().stream()
+        return keptAlive.grants().stream()
                 .findFirst()
-                .flatMap(grant -> new HoldKey(number.value(), grant.token(), lock.name()).in(alive))
+                .flatMap(grant -> new HoldKey(number.value(), grant.token(), lock.name()).jsonIfHeld(keptAlive))
                 .orElseThrow(
                         () ->
                                 new ApiError(
@@ -235,14 +231,14 @@ final class Acquisition {
                                                 .formatted(RequestNumber.WINDOW)));
     }
 
-    private ApiError stillWaiting() {
+    private ApiError stillWaitingError() {
         return new ApiError(
                 ApiError.Code.STILL_WAITING,
                 "\"%s\" is not granted yet: repeat this request within 5 s to keep its place in the queue"
                         .formatted(lock.name()));
     }
 
-    private ApiError notHeld() {
+    private ApiError notGrantedError() {
         return new ApiError(
                 ErrorCode.NOT_AVAILABLE,
                 "\"%s\" was not granted in time, or this acquire has ended: try again with a new requestId"

@@ -44,13 +44,13 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     /** Marks this as a plaintext connection to a port that requires TLS. */
-    void refusePlain() {
+    void refusePlaintext() {
         lacksTls = true;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        awaitCaller(ctx);
+        startIdleTimer(ctx);
         ctx.channel()
                 .closeFuture()
                 .addListener(
@@ -65,7 +65,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
         if (disconnected != null || isLastRequest) {
-            // A pipelined request. Callers resend unanswered requests when the connection closes.
+            // Drop a pipelined request. The caller resends it once the connection has closed.
             isLastRequest = true;
             rules.acceptNoMore();
             ctx.channel().config().setAutoRead(false);
@@ -73,16 +73,16 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
         stopIdleTimer();
         connections.markBusy(ctx.channel());
-        CompletableFuture<Boolean> hangUp = new CompletableFuture<>();
-        disconnected = hangUp;
+        CompletableFuture<Boolean> callerDisconnected = new CompletableFuture<>();
+        disconnected = callerDisconnected;
         isLastRequest = rules.isLastRequest();
         ApiError error = validate(request);
         if (error == null) {
-            routes.answer(ctx.channel(), request, hangUp)
+            routes.answer(ctx.channel(), request, callerDisconnected)
                     .thenAccept(response -> send(ctx, response));
         } else {
-            // Closing in the middle of a large body would reset the connection before the caller
-            // reads the error.
+            // Close after any error except an oversized body. Closing while that body is still
+            // arriving would reset the connection before the caller reads the error.
             isLastRequest |= !error.is(ApiError.Code.TOO_LARGE);
             send(ctx, Replies.error(error));
         }
@@ -108,7 +108,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         if (!ctx.channel().isOpen()) {
             return;
         }
-        awaitCaller(ctx);
+        startIdleTimer(ctx);
         HttpUtil.setKeepAlive(response, !isLastRequest);
         ctx.writeAndFlush(response)
                 .addListener(
@@ -122,7 +122,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
                         });
     }
 
-    private void awaitCaller(ChannelHandlerContext ctx) {
+    private void startIdleTimer(ChannelHandlerContext ctx) {
         connections.markIdle(ctx.channel());
         idleTimer = ctx.executor().schedule(() -> ctx.close(), IDLE_SECONDS, TimeUnit.SECONDS);
     }

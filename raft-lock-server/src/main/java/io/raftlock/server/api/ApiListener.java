@@ -27,7 +27,7 @@ import java.util.List;
  */
 public final class ApiListener implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 1_024;
-    private static final long STOP_MILLIS = 1_000;
+    private static final long STOP_TIMEOUT_MILLIS = 1_000;
 
     private final EventLoopGroup loops = Sockets.loops(1, "api-io");
     private final @Nullable TlsPort tls;
@@ -50,7 +50,8 @@ public final class ApiListener implements AutoCloseable {
         connector = new Connector(loop, node.gateway(), tls == null ? null : tls.anonymousLinks());
         int maxLinks =
                 Math.max(1, config.limits().connections() / (ProtocolLimits.MAX_MEMBERS + 1));
-        // Limit the links so that all gateways together leave room on the leader for other clients.
+        // Limit this node's connections to the leader, so that all gateways together leave room for
+        // the leader's other clients.
         Gateway gateway = new Gateway(connector, new Links(node.gateway(), connector, maxLinks));
         endpoints.addAll(new SessionEndpoints(gateway).all());
         // Keep some connections free for the releases that waiters depend on.
@@ -90,7 +91,7 @@ public final class ApiListener implements AutoCloseable {
                 .addLast(
                         tls == null
                                 ? new PlainPort("API port")
-                                : tls.entrance(plain -> connection.refusePlain()),
+                                : tls.entrance(plain -> connection.refusePlaintext()),
                         new HttpServerCodec(),
                         rules,
                         new BoundedBody(largeBodies),
@@ -107,6 +108,6 @@ public final class ApiListener implements AutoCloseable {
      */
     @Override
     public void close() {
-        Sockets.stop(loops).awaitUninterruptibly(STOP_MILLIS);
+        Sockets.stop(loops).awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
     }
 }

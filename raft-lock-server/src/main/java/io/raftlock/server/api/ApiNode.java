@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** What the API needs from its node. Called on the API's thread; nothing here blocks. */
 public interface ApiNode {
+    /** Returns the view of the node that is needed to forward requests to the leader. */
     GatewayNode gateway();
 
     /** Returns the id of the cluster, and which of its members this node can reach. */
@@ -16,6 +17,6 @@ public interface ApiNode {
     /** Returns the progress report that shows whether the cluster can grant locks. */
     Response.Progress progress();
 
-    /** Returns the activity sampled after the given wall-clock time. */
+    /** Returns the samples for the console's charts that were taken after the given wall-clock time. */
     Activity activity(long afterMillis);
 }

@@ -32,25 +32,25 @@ final class BoundedBody extends HttpObjectAggregator {
     protected void aggregate(FullHttpMessage aggregated, HttpContent content) throws Exception {
         super.aggregate(aggregated, content);
         if (aggregated.content().readableBytes() > LargeBodies.THRESHOLD_BYTES) {
-            largeBodies.receiving(ctx().channel());
+            largeBodies.trackUpload(ctx().channel());
         }
     }
 
     @Override
     protected void finishAggregation(FullHttpMessage aggregated) throws Exception {
-        largeBodies.ended(ctx().channel());
+        largeBodies.untrackUpload(ctx().channel());
         super.finishAggregation(aggregated);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
-        largeBodies.ended(ctx.channel());
+        largeBodies.untrackUpload(ctx.channel());
         super.channelInactive(ctx);
     }
 
     @Override
     protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
-        largeBodies.ended(ctx.channel());
+        largeBodies.untrackUpload(ctx.channel());
         FullHttpRequest failedRequest =
                 new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
         failedRequest.setDecoderResult(DecoderResult.failure(new TooLongHttpContentException()));

@@ -5,6 +5,6 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A request to an endpoint.
  *
- * @param abandoned completes if the caller disconnects before the response is sent
+ * @param disconnected completes if the caller disconnects before the response is sent
  */
-record Call(HttpCaller caller, Fields fields, CompletableFuture<Boolean> abandoned) {}
+record Call(HttpCaller caller, Fields fields, CompletableFuture<Boolean> disconnected) {}

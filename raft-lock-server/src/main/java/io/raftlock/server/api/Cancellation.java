@@ -9,59 +9,60 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * One attempt at a cancel. An acquire's request number depends on its lock mode, so this class
- * tries the number for every mode, whichever one the caller specified. Owned by the API's thread.
+ * One HTTP attempt to cancel an acquire. An acquire's request number depends on its lock mode, so this class
+ * tries the number for every mode, regardless of the mode that the caller specified. Owned by the API's thread.
  */
 final class Cancellation {
     private final Gateway gateway;
     private final Call call;
     private final SessionKey session;
-    private final List<RequestNumber> acquires;
+    private final List<RequestNumber> candidateNumbers;
 
     Cancellation(Gateway gateway, Call call, List<String> modes) {
         this.gateway = gateway;
         this.call = call;
         session = call.fields().session();
-        acquires =
+        candidateNumbers =
                 modes.stream()
                         .map(mode -> RequestNumber.ofAcquire(call.fields(), "acquireId", mode))
                         .toList();
+        // Validate the field before anything is sent.
         RequestNumber.id(call.fields(), "requestId");
     }
 
     CompletableFuture<Void> run() {
-        return findLive()
+        return findLiveAcquires()
                 .thenCompose(
                         liveAcquires ->
                                 liveAcquires.isEmpty()
-                                        ? reportFailureAsUnknown(preemptAll())
+                                        ? reportFailureAsUnknown(cancelAllInAdvance())
                                         : forAll(liveAcquires, this::cancel));
     }
 
     /**
-     * Cancels in advance an acquire that has either ended or not arrived yet. Checks again
+     * Cancels an acquire that the leader does not know, in case it has yet to arrive. Checks again
      * afterwards, because in the meantime the acquire may arrive and an {@link Acquisition} may
      * accept its grant.
      */
-    private CompletableFuture<Void> preemptAll() {
-        return forAll(acquires, this::preempt)
-                .thenCompose(done -> findLive())
+    private CompletableFuture<Void> cancelAllInAdvance() {
+        return forAll(candidateNumbers, this::cancelInAdvance)
+                .thenCompose(done -> findLiveAcquires())
                 .thenCompose(liveAcquires -> forAll(liveAcquires, this::cancel));
     }
 
-    private CompletableFuture<List<RequestNumber>> findLive() {
-        List<Long> numbers = acquires.stream().map(RequestNumber::value).toList();
+    private CompletableFuture<List<RequestNumber>> findLiveAcquires() {
+        List<Long> numbers = candidateNumbers.stream().map(RequestNumber::value).toList();
         return gateway.keepAlive(call.caller(), session, numbers)
-                .thenApply(alive -> acquires.stream().filter(each -> isLive(each, alive)).toList());
+                .thenApply(keptAlive -> candidateNumbers.stream().filter(each -> isLive(each, keptAlive)).toList());
     }
 
     /**
      * Returns whether the acquire is waiting or granted. A force-released hold is reported as both
-     * granted and gone until the lock is handed over.
+     * granted and gone until the lock passes to its next holder.
      */
-    private static boolean isLive(RequestNumber acquire, Response.KeptAlive alive) {
-        return !alive.gone().contains(acquire.value())
-                || alive.grants().stream().anyMatch(grant -> grant.number() == acquire.value());
+    private static boolean isLive(RequestNumber acquire, Response.KeptAlive keptAlive) {
+        return !keptAlive.gone().contains(acquire.value())
+                || keptAlive.grants().stream().anyMatch(grant -> grant.number() == acquire.value());
     }
 
     private CompletableFuture<Response> cancel(RequestNumber acquire) {
@@ -70,10 +71,9 @@ final class Cancellation {
     }
 
     /**
-     * Cancels in advance using the acquire's {@linkplain RequestNumber#spare spare number}, which
-     * keeps the session's stored responses within their limit.
+     * Cancels in advance using the acquire's {@linkplain RequestNumber#spare spare number}. Using that number rather than a new one keeps the session's stored responses within their limit.
      */
-    private CompletableFuture<Response> preempt(RequestNumber acquire) {
+    private CompletableFuture<Response> cancelInAdvance(RequestNumber acquire) {
         long answeredUpTo =
                 Math.min(acquire.answeredUpTo(), numberOfCancel(acquire).answeredUpTo());
         return ask(acquire.spare(), answeredUpTo, acquire)
@@ -83,8 +83,8 @@ final class Cancellation {
                             if (!error.is(ErrorCode.ALREADY_COMPLETED)) {
                                 throw error;
                             }
-                            // The id has left the retry window, so a late acquire would be refused
-                            // too.
+                            // The request id is too old to be retried, so an acquire that arrived
+                            // late would be refused too.
                             return new Response.Done();
                         });
     }
@@ -110,7 +110,7 @@ final class Cancellation {
     private static CompletableFuture<Void> reportFailureAsUnknown(CompletableFuture<Void> steps) {
         return steps.exceptionally(
                 failure -> {
-                    throw ApiError.of(failure).afterEffect();
+                    throw ApiError.of(failure).asUnknownOutcome();
                 });
     }
 }

@@ -8,15 +8,14 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Limits the number of HTTP connections. Idle ones are evicted for new ones, so they cannot lock
- * callers out. Owned by the API's thread.
+ * Limits the number of HTTP connections. At the limit, a new connection evicts an idle one, so idle connections cannot lock callers out. Owned by the API's thread.
  */
 final class Connections {
     private final int maxConnections;
-    private final Set<Channel> open = new HashSet<>();
+    private final Set<Channel> openChannels = new HashSet<>();
 
     /** The idle connections, longest idle first. */
-    private final Set<Channel> idle = new LinkedHashSet<>();
+    private final Set<Channel> idleChannels = new LinkedHashSet<>();
 
     Connections(int maxConnections) {
         this.maxConnections = maxConnections;
@@ -24,31 +23,31 @@ final class Connections {
 
     /** Counts a new connection, or returns false if there is no room for it. */
     boolean admit(Channel channel) {
-        if (open.size() >= maxConnections || !FileDescriptors.Use.GATEWAY.admit(channel)) {
-            if (idle.isEmpty()) {
+        if (openChannels.size() >= maxConnections || !FileDescriptors.Use.GATEWAY.admit(channel)) {
+            if (idleChannels.isEmpty()) {
                 return false;
             }
-            Channel oldest = idle.iterator().next();
+            Channel oldest = idleChannels.iterator().next();
             forget(oldest);
             oldest.close();
         }
-        open.add(channel);
+        openChannels.add(channel);
         channel.closeFuture().addListener(closed -> forget(channel));
         return true;
     }
 
     void markIdle(Channel channel) {
-        if (open.contains(channel)) {
-            idle.add(channel);
+        if (openChannels.contains(channel)) {
+            idleChannels.add(channel);
         }
     }
 
     void markBusy(Channel channel) {
-        idle.remove(channel);
+        idleChannels.remove(channel);
     }
 
     private void forget(Channel channel) {
-        open.remove(channel);
-        idle.remove(channel);
+        openChannels.remove(channel);
+        idleChannels.remove(channel);
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * @param fields the fields allowed in its body or query
  */
 record Endpoint(HttpMethod method, String path, Handler handler, List<String> fields) {
-    /** Serves a call. Throws an {@link ApiError}, or fails with one. */
+    /** Serves a call. An {@link ApiError} may be thrown directly or through the returned future. */
     interface Handler {
         CompletableFuture<ObjectNode> serve(Call call);
     }

@@ -36,7 +36,7 @@ final class Gateway {
     private static final long MAX_RETRY_MILLIS = 100;
 
     /** The first protocol version whose leaders cancel acquires that are no longer polled. */
-    private static final int EXPIRY_VERSION = 3;
+    private static final int ACQUIRE_EXPIRY_VERSION = 3;
 
     private final GatewayPlatform platform;
     private final Links links;
@@ -75,19 +75,17 @@ final class Gateway {
                 .thenApply(Response.KeptAlive.class::cast);
     }
 
-    /**
-     * Forwards the session's pushes that reach this node to the watcher, until the future
-     * completes.
-     */
+    /** Registers a watcher for the messages that the leader pushes to this node for the session, until {@code watchEnded} completes.
+ * @param number the request number of the acquire that the watcher awaits */
     void watch(
             SessionKey session,
             long number,
             Consumer<Response> watcher,
-            CompletableFuture<?> until) {
+            CompletableFuture<?> watchEnded) {
         Map<Consumer<Response>, Long> sessionWatchers =
                 watchers.computeIfAbsent(session.secret(), none -> new LinkedHashMap<>());
         sessionWatchers.put(watcher, number);
-        until.whenComplete(
+        watchEnded.whenComplete(
                 (result, failure) -> {
                     sessionWatchers.remove(watcher);
                     if (sessionWatchers.isEmpty()) {
@@ -97,10 +95,10 @@ final class Gateway {
     }
 
     /**
-     * Tells the leader that the caller has left, unless a retry of the acquire is waiting at this
+     * Tells the leader that the caller has stopped waiting, unless a retry of the acquire is waiting at this
      * node.
      */
-    void callerLeft(HttpCaller caller, SessionKey session, long number) {
+    void reportCallerLeft(HttpCaller caller, SessionKey session, long number) {
         if (!watchers.getOrDefault(session.secret(), Map.of()).containsValue(number)) {
             // Only a hint: without it, the acquire is cancelled after the reconnect grace period.
             CompletableFuture<Response> unused =
@@ -108,16 +106,13 @@ final class Gateway {
         }
     }
 
-    /**
-     * Returns whether the session can keep a link while it waits. Without one, it would learn of
-     * its grant late.
-     */
+    /** Returns whether the session can keep a connection to the leader open while it waits for a lock. Without a connection, the grant could not be pushed and would be noticed late. */
     boolean hasRoomToWait(SessionKey session) {
         return watchers.containsKey(session.secret())
                 || watchers.size() < links.maxWaitingSessions();
     }
 
-    private Consumer<Response> toWatchers(SessionSecret session) {
+    private Consumer<Response> pushDispatcher(SessionSecret session) {
         return push ->
                 List.copyOf(watchers.getOrDefault(session, Map.of()).keySet())
                         .forEach(each -> each.accept(push));
@@ -127,7 +122,7 @@ final class Gateway {
      * Returns whether the leader that last responded cancels acquires that are no longer polled.
      */
     boolean leaderExpiresAcquires() {
-        return leaderVersion >= EXPIRY_VERSION;
+        return leaderVersion >= ACQUIRE_EXPIRY_VERSION;
     }
 
     Future<?> schedule(Runnable task, long delayMillis) {
@@ -185,7 +180,7 @@ final class Gateway {
             } else if (session == null) {
                 send(link);
             } else {
-                link.onPush(toWatchers(session.secret()));
+                link.onPush(pushDispatcher(session.secret()));
                 link.attach(session.id(), session.secret())
                         .thenAccept(
                                 attached -> {
@@ -263,7 +258,7 @@ final class Gateway {
                 schedule(this::attempt, retryMillis);
                 retryMillis = Math.min(MAX_RETRY_MILLIS, retryMillis + retryMillis / 4);
             } else {
-                result.completeExceptionally(mayHaveTakenEffect ? error.afterEffect() : error);
+                result.completeExceptionally(mayHaveTakenEffect ? error.asUnknownOutcome() : error);
             }
         }
     }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
-/** Shows past holds and the busiest locks. Owned by the API's thread. */
+/** The endpoints that report past holds and the busiest locks. Owned by the API's thread. */
 final class HistoryEndpoints {
     private static final int DEFAULT_HOLDS = 100;
     private static final int MAX_HOLDS = 1_000;
@@ -112,6 +112,7 @@ final class HistoryEndpoints {
                         && Boolean.parseBoolean(fields.matching("lost", BOOLEAN, "true or false")));
     }
 
+    /** Returns a time field in epoch milliseconds, or 0 if the field is missing. */
     private static long time(Fields fields, String field) {
         if (!fields.has(field)) {
             return 0;
@@ -125,6 +126,7 @@ final class HistoryEndpoints {
         }
     }
 
+    /** Returns where the page starts. The first page starts at the holds that have not ended. */
     private static HoldRecord.Id cursor(Fields fields) {
         String cursor = fields.text("cursor", "");
         try {
@@ -136,10 +138,10 @@ final class HistoryEndpoints {
 
     private CompletableFuture<ObjectNode> top(Call call) {
         Fields fields = call.fields();
-        String word = fields.text("by", LockActivity.Measure.GRANTS.word());
+        String measureName = fields.text("by", LockActivity.Measure.GRANTS.word());
         LockActivity.Measure by =
                 Arrays.stream(LockActivity.Measure.values())
-                        .filter(measure -> measure.word().equals(word))
+                        .filter(measure -> measure.word().equals(measureName))
                         .findFirst()
                         .orElseThrow(
                                 () -> Fields.invalidField("by", "grants, failed-tries or waiting"));

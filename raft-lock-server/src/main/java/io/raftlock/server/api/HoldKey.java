@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * Identifies a hold within its session. The caller stores this key, so that no node has to.
  *
- * @param number the acquire's request number, which is also the owner number
+ * @param number the acquire's request number, which also identifies the hold's owner
  */
 record HoldKey(long number, long token, LockName name) {
     static HoldKey parse(String text) {
@@ -42,20 +42,20 @@ record HoldKey(long number, long token, LockName name) {
     /**
      * Returns the hold's state in the keep-alive response as JSON, or empty if the hold has ended.
      */
-    Optional<ObjectNode> in(Response.KeptAlive alive) {
-        if (alive.gone().contains(number)) {
+    Optional<ObjectNode> jsonIfHeld(Response.KeptAlive keptAlive) {
+        if (keptAlive.gone().contains(number)) {
             return Optional.empty();
         }
-        return alive.grants().stream()
+        return keptAlive.grants().stream()
                 .filter(grant -> grant.number() == number && grant.token() == token)
                 .findFirst()
-                .map(grant -> json(grant, alive));
+                .map(grant -> json(grant, keptAlive));
     }
 
-    private ObjectNode json(Response.Grant grant, Response.KeptAlive alive) {
+    private ObjectNode json(Response.Grant grant, Response.KeptAlive keptAlive) {
         Optional<Response.Recall> recall =
-                alive.recalled().stream().filter(each -> each.number() == number).findFirst();
-        Long leftMillis = LockJson.leftMillis(grant.deadlineMillis(), alive.clockMillis());
+                keptAlive.recalled().stream().filter(each -> each.number() == number).findFirst();
+        Long leftMillis = LockJson.leftMillis(grant.deadlineMillis(), keptAlive.clockMillis());
         if (recall.isPresent() && (leftMillis == null || recall.get().graceMillis() < leftMillis)) {
             leftMillis = recall.get().graceMillis();
         }

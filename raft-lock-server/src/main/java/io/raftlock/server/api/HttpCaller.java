@@ -24,7 +24,7 @@ record HttpCaller(String host, String certificateName, @Nullable Login login, St
     /**
      * Reads the credentials.
      *
-     * @param authorization the header, or null
+     * @param authorization the value of the Authorization header, or null
      */
     static HttpCaller of(String host, String certificateName, @Nullable String authorization) {
         if (authorization == null) {
@@ -32,7 +32,7 @@ record HttpCaller(String host, String certificateName, @Nullable Login login, St
         }
         String[] parts = authorization.split(" +", 2);
         if (parts.length < 2 || parts[1].length() > ProtocolLimits.MAX_METADATA_BYTES) {
-            throw unreadable();
+            throw malformedAuthorization();
         }
         try {
             if (parts[0].equalsIgnoreCase("Bearer")) {
@@ -46,16 +46,16 @@ record HttpCaller(String host, String certificateName, @Nullable Login login, St
             // A name may contain a colon, a secret never does.
             int colon = pair.lastIndexOf(':');
             if (!parts[0].equalsIgnoreCase("Basic") || colon < 1) {
-                throw unreadable();
+                throw malformedAuthorization();
             }
             return new HttpCaller(
                     host, "", new Login(pair.substring(0, colon), pair.substring(colon + 1)), "");
         } catch (CharacterCodingException | IllegalArgumentException malformed) {
-            throw unreadable();
+            throw malformedAuthorization();
         }
     }
 
-    private static ApiError unreadable() {
+    private static ApiError malformedAuthorization() {
         return new ApiError(
                 ApiError.Code.UNAUTHENTICATED,
                 "cannot read the Authorization header: expected Basic with a user name and secret, or Bearer with the admin secret");
@@ -66,6 +66,7 @@ record HttpCaller(String host, String certificateName, @Nullable Login login, St
         return host + " (HTTP)";
     }
 
+    /** Whether the caller presented a user's credentials: a login or a client certificate. */
     boolean isUser() {
         return login != null || !certificateName.isEmpty();
     }

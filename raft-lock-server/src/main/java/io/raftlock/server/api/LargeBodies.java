@@ -18,7 +18,7 @@ final class LargeBodies {
     /** The uploads in progress, oldest first. */
     private final Set<Channel> uploads = new LinkedHashSet<>();
 
-    void receiving(Channel channel) {
+    void trackUpload(Channel channel) {
         if (uploads.add(channel) && uploads.size() > MAX_AT_ONCE) {
             Channel oldest = uploads.iterator().next();
             uploads.remove(oldest);
@@ -26,7 +26,7 @@ final class LargeBodies {
         }
     }
 
-    void ended(Channel channel) {
+    void untrackUpload(Channel channel) {
         uploads.remove(channel);
     }
 }

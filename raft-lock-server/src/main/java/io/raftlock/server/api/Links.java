@@ -35,7 +35,7 @@ final class Links {
     private final Map<Key, Link> links = new LinkedHashMap<>(16, 0.75f, true);
 
     private String leaderId = "";
-    private boolean isWatching;
+    private boolean isLeaderCheckScheduled;
 
     Links(GatewayNode node, GatewayPlatform platform, int maxLinks) {
         this.node = node;
@@ -52,8 +52,8 @@ final class Links {
             HttpCaller caller,
             @Nullable SessionSecret session,
             Predicate<SessionSecret> isWaiting) {
-        Leadership leadership = followLeader();
-        watchLeader();
+        Leadership leadership = refreshLeadership();
+        scheduleLeaderCheck();
         Key key = new Key(caller, session);
         Link cachedLink = links.get(key);
         if (cachedLink != null) {
@@ -61,6 +61,7 @@ final class Links {
         }
         if (links.size() >= maxLinks
                 || (!leadership.leading() && !FileDescriptors.Use.CLIENT.tryTake())) {
+            // Evict an idle link, preferably one whose session is not waiting for a lock.
             oldestIdle(isWaiting.negate())
                     .or(() -> oldestIdle(any -> true))
                     .orElseThrow(
@@ -71,7 +72,7 @@ final class Links {
                     .close();
         }
         if (!caller.certificateName().isEmpty() && !leadership.leading()) {
-            throw certificateAtFollower();
+            throw certificateNotForwardableError();
         }
         Link link = platform.toLeader(leadership, caller);
         if (link == null) {
@@ -82,8 +83,8 @@ final class Links {
         return link;
     }
 
-    /** Closes all links if the leader has changed, which makes their requests retry. */
-    private Leadership followLeader() {
+    /** Returns the current leadership. If the leader has changed, closes all links, so that their requests are retried. */
+    private Leadership refreshLeadership() {
         Leadership leadership = node.leadership();
         if (!leadership.leaderId().equals(leaderId)) {
             leaderId = leadership.leaderId();
@@ -93,21 +94,21 @@ final class Links {
     }
 
     /**
-     * Checks for a leader change while responses are pending. Polling is needed because links to an
+     * Schedules a check for a leader change, which repeats while responses are pending. Polling is needed because links to an
      * unresponsive leader stay open.
      */
-    private void watchLeader() {
-        if (!isWatching && !platform.isStopping()) {
-            isWatching = true;
+    private void scheduleLeaderCheck() {
+        if (!isLeaderCheckScheduled && !platform.isStopping()) {
+            isLeaderCheckScheduled = true;
             Future<?> unused = platform.schedule(this::checkLeader, LEADER_CHECK_MILLIS);
         }
     }
 
     private void checkLeader() {
-        isWatching = false;
-        Leadership unused = followLeader();
+        isLeaderCheckScheduled = false;
+        Leadership unused = refreshLeadership();
         if (!links.values().stream().allMatch(Link::isIdle)) {
-            watchLeader();
+            scheduleLeaderCheck();
         }
     }
 
@@ -123,14 +124,14 @@ final class Links {
     }
 
     /**
-     * Returns how many sessions may wait. The remaining links are kept for the releases that the
+     * Returns how many sessions may wait for locks at once. The remaining links are kept for the releases that the
      * waiting sessions depend on.
      */
     int maxWaitingSessions() {
         return maxLinks - maxLinks / 4;
     }
 
-    private ApiError certificateAtFollower() {
+    private ApiError certificateNotForwardableError() {
         return node.addressOfOther(leaderId).isEmpty()
                 ? noLeader()
                 : new ApiError(

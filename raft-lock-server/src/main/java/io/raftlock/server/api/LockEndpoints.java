@@ -24,12 +24,12 @@ final class LockEndpoints {
     private static final Pattern MODE = Pattern.compile(String.join("|", MODES));
 
     private final Gateway gateway;
-    private final int maxWaiting;
+    private final int maxWaitingAcquires;
     private int waitingAcquires;
 
-    LockEndpoints(Gateway gateway, int maxWaiting) {
+    LockEndpoints(Gateway gateway, int maxWaitingAcquires) {
         this.gateway = gateway;
-        this.maxWaiting = maxWaiting;
+        this.maxWaitingAcquires = maxWaitingAcquires;
     }
 
     List<Endpoint> all() {
@@ -77,7 +77,7 @@ final class LockEndpoints {
         if (waitMillis == 0) {
             return acquisition.run(0);
         }
-        if (waitingAcquires >= maxWaiting || !gateway.hasRoomToWait(session)) {
+        if (waitingAcquires >= maxWaitingAcquires || !gateway.hasRoomToWait(session)) {
             throw new ApiError(
                     ErrorCode.BUSY,
                     "%d acquires are waiting at this node, which is its limit: try again, or use another node"
@@ -133,22 +133,22 @@ final class LockEndpoints {
                         hold.token(),
                         holdMillis);
         return gateway.ask(call.caller(), session, request)
-                .thenCompose(extended -> confirm(call.caller(), session, hold));
+                .thenCompose(extended -> readCurrentHold(call.caller(), session, hold));
     }
 
     /**
-     * Reads the hold's current state. A retry gets the original response, and the hold may have
+     * Reads the hold's current state. The response to the extension is not enough: a retry gets the original response, and the hold may have
      * changed since.
      */
-    private CompletableFuture<ObjectNode> confirm(
+    private CompletableFuture<ObjectNode> readCurrentHold(
             HttpCaller caller, SessionKey session, HoldKey hold) {
         return gateway.keepAlive(caller, session, List.of(hold.number()))
                 .handle(
-                        (alive, failure) -> {
+                        (keptAlive, failure) -> {
                             if (failure != null) {
-                                throw ApiError.of(failure).afterEffect();
+                                throw ApiError.of(failure).asUnknownOutcome();
                             }
-                            return hold.in(alive)
+                            return hold.jsonIfHeld(keptAlive)
                                     .orElseThrow(
                                             () ->
                                                     new ApiError(

@@ -27,9 +27,9 @@ import java.util.regex.Pattern;
  */
 final class OperatorEndpoints {
     private static final Logger AUDIT = LoggerFactory.getLogger("io.raftlock.audit");
-    private static final int DEFAULT_PAGE = 100;
-    private static final int MAX_PAGE = 1_000;
-    private static final long MAX_GRACE_MILLIS = 3_600_000;
+    private static final int DEFAULT_PAGE_SIZE = 100;
+    private static final int MAX_PAGE_SIZE = 1_000;
+    private static final long MAX_REVOCATION_GRACE_MILLIS = 3_600_000;
     private static final Pattern SESSION_ID = Pattern.compile("[0-9a-f]{1,16}");
 
     private final Gateway gateway;
@@ -83,7 +83,8 @@ final class OperatorEndpoints {
         if (holders.stream().anyMatch(each -> each.token() <= token && token <= each.lastToken())) {
             return "current";
         }
-        // Of several holders, the newest may have released first.
+        // A shared lock's newest holder may have released first, so even a token above those of all
+        // remaining holders is stale, provided that the list of holders is complete.
         boolean isShared = lock.limit() > 1 || lock.holderCount() > 1;
         return holders.isEmpty()
                         || (isShared && holders.size() == lock.holderCount())
@@ -122,7 +123,7 @@ final class OperatorEndpoints {
     }
 
     private static int limit(Call call) {
-        return (int) call.fields().number("limit", 1, MAX_PAGE, DEFAULT_PAGE);
+        return (int) call.fields().number("limit", 1, MAX_PAGE_SIZE, DEFAULT_PAGE_SIZE);
     }
 
     private CompletableFuture<ObjectNode> graph(Call call) {
@@ -144,7 +145,7 @@ final class OperatorEndpoints {
     private CompletableFuture<ObjectNode> forceRelease(Call call) {
         LockName name = call.fields().name();
         long token = call.fields().token();
-        long graceMillis = call.fields().number("graceMillis", 0, MAX_GRACE_MILLIS, 0);
+        long graceMillis = call.fields().number("graceMillis", 0, MAX_REVOCATION_GRACE_MILLIS, 0);
         String reason = call.fields().text("reason", "");
         Request.ForceRelease release =
                 new Request.ForceRelease(

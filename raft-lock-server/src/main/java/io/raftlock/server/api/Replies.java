@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 final class Replies {
     static final String JSON = "application/json";
 
-    private static final String POLICY =
+    private static final String SECURITY_POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
                     + " connect-src 'self'; base-uri 'none'; form-action 'none';"
                     + " frame-ancestors 'none'; require-trusted-types-for 'script'";
@@ -50,7 +50,7 @@ final class Replies {
                 .set(HttpHeaderNames.CONTENT_TYPE, type)
                 .setInt(HttpHeaderNames.CONTENT_LENGTH, body.length)
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
-                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, POLICY)
+                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, SECURITY_POLICY)
                 .set("x-content-type-options", "nosniff")
                 .set("cross-origin-resource-policy", "same-origin")
                 .set("referrer-policy", "same-origin");

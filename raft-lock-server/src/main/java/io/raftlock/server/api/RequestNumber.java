@@ -10,11 +10,11 @@ record RequestNumber(long value) {
     /**
      * Derives the request number.
      *
-     * @param field the name of the field that contains the id
-     * @param subject a description of the operation
+     * @param field the name of the field that contains the caller's request id
+     * @param operation a description of the operation
      */
-    static RequestNumber of(Fields fields, String field, String subject) {
-        return new RequestNumber(HttpNumbers.of(id(fields, field), subject));
+    static RequestNumber of(Fields fields, String field, String operation) {
+        return new RequestNumber(HttpNumbers.of(id(fields, field), operation));
     }
 
     /** Derives the number of an acquire of the lock that the fields name. */
@@ -26,7 +26,7 @@ record RequestNumber(long value) {
         return fields.number(field, 1, Integer.MAX_VALUE);
     }
 
-    /** Returns the spare request number, which is reserved for one follow-up command. */
+    /** Returns the spare request number, which is reserved for one follow-up to this request, such as cancelling an acquire. */
     long spare() {
         return HttpNumbers.spare(value);
     }

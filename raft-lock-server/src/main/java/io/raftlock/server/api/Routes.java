@@ -38,12 +38,12 @@ final class Routes {
      * returns.
      */
     CompletableFuture<FullHttpResponse> answer(
-            Channel channel, FullHttpRequest request, CompletableFuture<Boolean> abandoned) {
-        // On a Basic challenge, a browser would open its own dialog over the console's form.
+            Channel channel, FullHttpRequest request, CompletableFuture<Boolean> disconnected) {
+        // On a Basic challenge, a browser would open a dialog over the console's login form.
         String scheme =
                 request.headers().contains(HttpHeaderNames.X_REQUESTED_WITH) ? "Bearer" : "Basic";
         return CompletableFuture.completedFuture(request)
-                .thenCompose(sameRequest -> route(channel, sameRequest, abandoned))
+                .thenCompose(sameRequest -> route(channel, sameRequest, disconnected))
                 .exceptionally(failure -> refusal(ApiError.of(failure), scheme));
     }
 
@@ -57,7 +57,7 @@ final class Routes {
     }
 
     private CompletableFuture<FullHttpResponse> route(
-            Channel channel, FullHttpRequest request, CompletableFuture<Boolean> abandoned) {
+            Channel channel, FullHttpRequest request, CompletableFuture<Boolean> disconnected) {
         QueryStringDecoder target =
                 new QueryStringDecoder(
                         request.uri(), StandardCharsets.ISO_8859_1, true, MAX_PARAMETERS, true);
@@ -66,7 +66,7 @@ final class Routes {
         Endpoint endpoint = endpoints.get(target.rawPath());
         if (endpoint != null && endpoint.path().equals(NodeEndpoints.HEALTH)) {
             return method.equals(HttpMethod.GET)
-                    ? probe(endpoint, channel, abandoned)
+                    ? probe(endpoint, channel, disconnected)
                     : CompletableFuture.completedFuture(wrongMethod(method, HttpMethod.GET));
         }
         if (channel.pipeline().get(SslHandler.class) == null) {
@@ -83,16 +83,15 @@ final class Routes {
             return CompletableFuture.completedFuture(wrongMethod(method, endpoint.method()));
         }
         HttpCaller caller = caller(channel, request.headers().get(HttpHeaderNames.AUTHORIZATION));
-        return serve(endpoint, new Call(caller, fields(endpoint, request, target), abandoned));
+        return serve(endpoint, new Call(caller, fields(endpoint, request, target), disconnected));
     }
 
     /**
-     * Serves a health probe. Ignores host, origin, credentials and query, because load balancers
-     * choose their own.
+     * Serves a health probe. Ignores host, origin, credentials and query, because load balancers send arbitrary values for them.
      */
     private static CompletableFuture<FullHttpResponse> probe(
-            Endpoint endpoint, Channel channel, CompletableFuture<Boolean> abandoned) {
-        return serve(endpoint, new Call(caller(channel, null), Fields.none(), abandoned));
+            Endpoint endpoint, Channel channel, CompletableFuture<Boolean> disconnected) {
+        return serve(endpoint, new Call(caller(channel, null), Fields.none(), disconnected));
     }
 
     private static CompletableFuture<FullHttpResponse> serve(Endpoint endpoint, Call call) {

@@ -25,10 +25,7 @@ final class SessionEndpoints {
     private final Gateway gateway;
     private final SecureRandom random = new SecureRandom();
 
-    /**
-     * The number of large keep-alives waiting for the leader, which has not yet authenticated their
-     * callers.
-     */
+    /** The number of large keep-alives that await the leader's response. It is limited because their callers have not been authenticated yet. */
     private int largeKeepAlives;
 
     SessionEndpoints(Gateway gateway) {
@@ -103,15 +100,15 @@ final class SessionEndpoints {
             HttpCaller caller, SessionKey session, List<HoldKey> holds) {
         List<Long> numbers = holds.stream().map(HoldKey::number).toList();
         return gateway.keepAlive(caller, session, numbers)
-                .thenApply(alive -> keepAliveJson(holds, alive));
+                .thenApply(keptAlive -> keepAliveJson(holds, keptAlive));
     }
 
-    private static ObjectNode keepAliveJson(List<HoldKey> holds, Response.KeptAlive alive) {
+    private static ObjectNode keepAliveJson(List<HoldKey> holds, Response.KeptAlive keptAlive) {
         ObjectNode json = Replies.object();
         ArrayNode held = json.putArray("held");
         ArrayNode lost = json.putArray("lost");
         holds.forEach(
-                hold -> hold.in(alive).ifPresentOrElse(held::add, () -> lost.add(hold.text())));
+                hold -> hold.jsonIfHeld(keptAlive).ifPresentOrElse(held::add, () -> lost.add(hold.text())));
         return json;
     }
 

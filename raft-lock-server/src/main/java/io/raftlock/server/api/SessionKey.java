@@ -12,11 +12,11 @@ import java.util.regex.Pattern;
  * has to.
  */
 record SessionKey(SessionId id, SessionSecret secret, long ttlMillis) {
-    private static final Pattern FORM =
+    private static final Pattern KEY_PATTERN =
             Pattern.compile("([0-9a-f]{1,16})\\.([0-9]{1,9})\\.([0-9a-f]{32})");
 
     static SessionKey parse(String text) {
-        Matcher parts = FORM.matcher(text);
+        Matcher parts = KEY_PATTERN.matcher(text);
         if (!parts.matches()) {
             throw ApiError.malformed(
                     "\"session\" is not valid: expected the field of that name from /v1/open-session");

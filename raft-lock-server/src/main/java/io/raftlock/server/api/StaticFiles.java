@@ -43,14 +43,14 @@ final class StaticFiles {
 
     Optional<FullHttpResponse> find(String path) {
         return switch (path) {
-            case "/", "/console" -> Optional.of(toConsole());
+            case "/", "/console" -> Optional.of(redirectToConsole());
             case CONSOLE -> file(CONSOLE + "index.html");
             case "/v1/openapi.yaml" -> file("/api/openapi.yaml");
             default -> CONSOLE_FILE.matcher(path).matches() ? file(path) : Optional.empty();
         };
     }
 
-    private static FullHttpResponse toConsole() {
+    private static FullHttpResponse redirectToConsole() {
         FullHttpResponse response =
                 Replies.of(
                         HttpResponseStatus.FOUND,

@@ -29,11 +29,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Opens links to the leader. The links never present the node's certificate, so a caller has only
- * its own rights. Owned by the gateway's thread.
+ * Opens links to the leader. The links never present the node's certificate, so a gateway's callers cannot gain the node's rights. Owned by the gateway's thread.
  */
 public final class Connector implements GatewayPlatform {
-    private static final int CONNECT_MILLIS = 1_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
     private final EventLoop loop;
     private final GatewayNode node;
@@ -52,7 +51,7 @@ public final class Connector implements GatewayPlatform {
         this.node = node;
         this.tls = tls;
         socketBootstrap =
-                Sockets.client().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
+                Sockets.client().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
     }
 
     /**
@@ -125,24 +124,24 @@ public final class Connector implements GatewayPlatform {
         return link;
     }
 
-    private Link toRemoteNode(HostPort leader, GatewayCaller caller) {
+    private Link toRemoteNode(HostPort address, GatewayCaller caller) {
         return link(
                 caller,
-                socketBootstrap.clone().remoteAddress(leader.unresolved()),
+                socketBootstrap.clone().remoteAddress(address.unresolved()),
                 channel -> {
                     if (tls != null) {
-                        tls.secure(channel.pipeline(), leader.host(), leader.port());
+                        tls.secure(channel.pipeline(), address.host(), address.port());
                     }
                 });
     }
 
-    private Link link(GatewayCaller caller, Bootstrap leader, Consumer<Channel> tlsSetup) {
+    private Link link(GatewayCaller caller, Bootstrap bootstrap, Consumer<Channel> tlsSetup) {
         return new Link(
                 this,
                 caller.login(),
-                (hello, pushes) -> {
-                    Connection connection = new Connection(loop, hello, pushes);
-                    CompletableFuture<Response> unused = connection.open(leader, tlsSetup);
+                (hello, pushListener) -> {
+                    Connection connection = new Connection(loop, hello, pushListener);
+                    CompletableFuture<Response> unused = connection.open(bootstrap, tlsSetup);
                     return connection;
                 });
     }

@@ -5,6 +5,7 @@ import io.raftlock.server.log.Leadership;
 
 /** What a gateway needs from its node. Called on the gateway's thread; nothing here blocks. */
 public interface GatewayNode {
+    /** Returns this node's current view of its role, the term and the leader. */
     Leadership leadership();
 
     /** Returns the client address of another member, or an empty string if it is unknown. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Future;
 
 /**
- * A gateway's clock, timers and connections to the leader, which the simulation replaces. Owned by
+ * A gateway's clock, timers and connections to the leader. Simulation tests supply their own implementation. Owned by
  * the gateway's thread.
  */
 public interface GatewayPlatform {
@@ -16,11 +16,13 @@ public interface GatewayPlatform {
 
     Future<?> schedule(Runnable task, long delayMillis);
 
-    /** Whether the thread is about to end, so that nothing new should be scheduled. */
+    /** Whether the gateway's thread is about to end, so that nothing new should be scheduled. */
     boolean isStopping();
 
-    /** Opens a link to the leader, or returns null if there is none or its address is unknown. */
+    /** Opens a link to the leader, or returns null if there is no leader or its address is unknown. */
     @Nullable Link toLeader(Leadership leadership, GatewayCaller caller);
 
+    /** Returns the internal page sizes and caps, such as the number of acquires per keep-alive. */
     InternalLimits limits();
+
 }

@@ -27,8 +27,8 @@ public final class Link {
     private static final int OLDEST_VERSION = 2;
 
     private static final long RESPONSE_TIMEOUT_MILLIS = 3_000;
-    private static final long IDLE_MILLIS = 15_000;
-    private static final Response BROKEN = new Response.Unknown("the leader does not answer");
+    private static final long IDLE_TIMEOUT_MILLIS = 15_000;
+    private static final Response NO_RESPONSE = new Response.Unknown("the leader does not answer");
 
     private final GatewayPlatform platform;
     private final Connection connection;
@@ -46,11 +46,12 @@ public final class Link {
         this.platform = platform;
         Request.Hello hello =
                 new Request.Hello(OLDEST_VERSION, ProtocolLimits.NEWEST_VERSION, login);
-        connection = dialer.dial(hello, push -> pushListener.accept(observe(push)));
+        connection = dialer.dial(hello, push -> pushListener.accept(trackAttachedSession(push)));
         welcome = withTimeouts(connection.greeting());
         onClose(this::stopIdleTimer);
     }
 
+    /** Sets the listener for pushes: messages that the leader sends without being asked. */
     public void onPush(Consumer<Response> listener) {
         pushListener = listener;
     }
@@ -60,6 +61,7 @@ public final class Link {
         return welcome;
     }
 
+    /** Asks the leader to serve the session on this link, unless it already does. */
     public CompletableFuture<Response> attach(SessionId session, SessionSecret secret) {
         return session.equals(attachedSession)
                 ? CompletableFuture.completedFuture(new Response.Attached(session))
@@ -82,12 +84,12 @@ public final class Link {
     /** Sets timers that close the link if the response is late or the link stays idle. */
     private CompletableFuture<Response> withTimeouts(CompletableFuture<Response> answer) {
         stopIdleTimer();
-        idleTimer = platform.schedule(this::close, IDLE_MILLIS);
+        idleTimer = platform.schedule(this::close, IDLE_TIMEOUT_MILLIS);
         Future<?> timeout = platform.schedule(this::close, RESPONSE_TIMEOUT_MILLIS);
         return answer.handle(
                 (response, failure) -> {
                     timeout.cancel(false);
-                    return failure == null ? observe(response) : BROKEN;
+                    return failure == null ? trackAttachedSession(response) : NO_RESPONSE;
                 });
     }
 
@@ -98,13 +100,13 @@ public final class Link {
     }
 
     /** Tracks which session the leader has attached to this link. */
-    private Response observe(Response response) {
+    private Response trackAttachedSession(Response response) {
         if (response instanceof Response.Attached attached) {
             attachedSession = attached.session();
         } else if (response instanceof Response.SessionOpened opened) {
             attachedSession = opened.session();
         } else if (response instanceof Response.NotLeader) {
-            // The node has dropped the attachment, even if it becomes the leader again.
+            // The former leader has detached the session, and re-election would not undo that.
             close();
         }
         return response;

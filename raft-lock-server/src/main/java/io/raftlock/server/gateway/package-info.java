@@ -1,4 +1,4 @@
-/** Links to the leader on behalf of callers, shared by the HTTP API and the Redis port. */
+/** The connections over which the HTTP API and the Redis port forward requests to the leader. */
 @NullMarked
 package io.raftlock.server.gateway;
 

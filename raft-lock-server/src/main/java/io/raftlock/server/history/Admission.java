@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Decides whether a hold is stored, and in which {@link Space}. It uses the cluster clock, so that
+ * Decides whether an ended hold is stored in the history, and in which {@link Space}. The rate limits use the cluster clock, so that
  * a node that is catching up makes the same decisions as one that kept up. Owned by the history
  * thread.
  */
@@ -17,16 +17,19 @@ final class Admission {
     /** The longest duration of a hold that counts as short. */
     static final long SHORT_MILLIS = 1_000;
 
-    /** How many holds per minute one lock may add to each of the lost, long and short spaces. */
+    /** How many holds per minute one lock may add to each of the spaces LOST, LONG and SHORT. */
     static final int ALLOWANCE = 10;
 
+    /** How many holds per second all locks together may add to {@link Space#SHORT}. */
     static final int SHORT_PER_SECOND = 50;
+
+    /** How many short holds per second all locks together may add to {@link Space#BUSY}. */
     static final int BUSY_SHORT_PER_SECOND = 20;
 
     /** How many seconds of unused rate a {@link Budget} can accumulate. */
     static final int BURST_SECONDS = 10;
 
-    private static final int MAX_LOSSES = 32_768;
+    private static final int MAX_TRACKED_LOSSES = 32_768;
     private static final int COUNTER_BITS = 18;
     private static final long MINUTE_MILLIS = 60_000;
     private static final long FNV_PRIME = 0x100000001b3L;
@@ -42,13 +45,13 @@ final class Admission {
      * For each lock whose hold was lost, the lowest token that its next hold can have. Keyed by the
      * hash of the lock's name.
      */
-    private final Map<Long, Long> losses = new LinkedHashMap<>();
+    private final Map<Long, Long> nextTokenAfterLoss = new LinkedHashMap<>();
 
     private final Budget shortBudget = new Budget(SHORT_PER_SECOND);
     private final Budget busyBudget = new Budget(BUSY_SHORT_PER_SECOND);
     private long minute;
 
-    /** Returns the space for the hold, or null if it is only counted. */
+    /** Returns the space for the hold, or null if the hold is to be counted but not stored. */
     @Nullable Space admit(HoldRecord hold) {
         long nowMillis = hold.endedMillis();
         if (nowMillis / MINUTE_MILLIS != minute) {
@@ -71,27 +74,27 @@ final class Admission {
     }
 
     /**
-     * Replays a stored hold, to rebuild the set of lost holds whose successor has not been seen.
+     * Replays a stored hold, to rebuild {@link #nextTokenAfterLoss} when the store is opened.
      */
     void restore(HoldRecord hold) {
         boolean unused = trackLoss(hash(hold), hold);
     }
 
     /**
-     * Updates {@link #losses}, and returns whether the hold was lost or is its lock's first after a
+     * Updates {@link #nextTokenAfterLoss}, and returns whether the hold was lost or is its lock's first after a
      * loss.
      */
     private boolean trackLoss(long hash, HoldRecord hold) {
         if (hold.outcome().isLoss()) {
-            losses.remove(hash);
-            losses.put(hash, hold.firstTokenAfter());
-            if (losses.size() > MAX_LOSSES) {
-                losses.remove(losses.keySet().iterator().next());
+            nextTokenAfterLoss.remove(hash);
+            nextTokenAfterLoss.put(hash, hold.firstTokenAfter());
+            if (nextTokenAfterLoss.size() > MAX_TRACKED_LOSSES) {
+                nextTokenAfterLoss.remove(nextTokenAfterLoss.keySet().iterator().next());
             }
             return true;
         }
-        Long firstToken = losses.isEmpty() ? null : losses.get(hash);
-        return firstToken != null && hold.token() >= firstToken && losses.remove(hash, firstToken);
+        Long firstToken = nextTokenAfterLoss.isEmpty() ? null : nextTokenAfterLoss.get(hash);
+        return firstToken != null && hold.token() >= firstToken && nextTokenAfterLoss.remove(hash, firstToken);
     }
 
     private boolean tryUseAllowance(byte[] counts, long hash) {

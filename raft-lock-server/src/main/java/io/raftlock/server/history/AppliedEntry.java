@@ -14,16 +14,16 @@ import java.util.List;
  * thread.
  */
 final class AppliedEntry {
-    final List<HoldRecord> ended = new ArrayList<>(0);
-    final List<LockName> granted = new ArrayList<>(0);
+    final List<HoldRecord> endedHolds = new ArrayList<>(0);
+    final List<LockName> grantedLocks = new ArrayList<>(0);
 
     /** The lock name of each failed attempt to acquire. */
-    final List<LockName> failed = new ArrayList<>(0);
+    final List<LockName> failedTries = new ArrayList<>(0);
 
     Command.@Nullable AnnounceClock announcement;
 
     /** The log position that the state machine had reached before this entry. */
-    long previous;
+    long previousPosition;
 
     long position;
     long term;
@@ -35,7 +35,7 @@ final class AppliedEntry {
     /** Whether some of the holds that the entry ended did not fit into the {@link EntryQueue}. */
     boolean isTruncated;
 
-    boolean concernsHolds() {
-        return !ended.isEmpty() || !granted.isEmpty();
+    boolean beginsOrEndsHolds() {
+        return !endedHolds.isEmpty() || !grantedLocks.isEmpty();
     }
 }

@@ -43,13 +43,13 @@ final class BusyLocks {
     void count(AppliedEntry entry, long atMillis, long nowMillis) {
         if (atMillis > nowMillis - WINDOW_MILLIS) {
             Map<LockName, Counts> table = table(Math.min(atMillis, nowMillis), nowMillis);
-            entry.granted.forEach(name -> counts(table, name).grants++);
-            entry.failed.forEach(name -> counts(table, name).failedTries++);
+            entry.grantedLocks.forEach(name -> counts(table, name).grants++);
+            entry.failedTries.forEach(name -> counts(table, name).failedTries++);
         }
     }
 
     /** Adds to a lock's total waiting time. */
-    void waited(LockName name, long millis, long nowMillis) {
+    void addWaitingTime(LockName name, long millis, long nowMillis) {
         counts(table(nowMillis, nowMillis), name).waitedMillis += millis;
     }
 

@@ -32,9 +32,11 @@ final class ClockAnnouncer {
     private final LongSupplier epochMillis;
 
     private Command.@Nullable AnnounceClock announcement;
-    private long checkedMillis;
-    private long dueMillis;
-    private boolean hasActivity;
+    /** The cluster time of the last valid measurement, after which a changed offset applies. */
+    private long lastMeasuredMillis;
+
+    private long nextAnnouncementMillis;
+    private boolean haveHoldsChanged;
 
     /**
      * Creates the announcer for a term.
@@ -51,7 +53,7 @@ final class ClockAnnouncer {
         this.log = log;
         this.clusterMillis = clusterMillis;
         this.epochMillis = epochMillis;
-        checkedMillis = afterMillis;
+        lastMeasuredMillis = afterMillis;
     }
 
     long term() {
@@ -59,7 +61,7 @@ final class ClockAnnouncer {
     }
 
     void holdsChanged() {
-        hasActivity = true;
+        haveHoldsChanged = true;
     }
 
     /**
@@ -74,21 +76,21 @@ final class ClockAnnouncer {
             long offset = wallMillis - nowMillis;
             if (announcement == null
                     || Math.abs(offset - announcement.offsetMillis()) > TOLERANCE_MILLIS) {
-                announcement = new Command.AnnounceClock(checkedMillis, offset);
-                dueMillis = 0;
+                announcement = new Command.AnnounceClock(lastMeasuredMillis, offset);
+                nextAnnouncementMillis = 0;
             }
-            checkedMillis = nowMillis;
+            lastMeasuredMillis = nowMillis;
         }
         return announcement;
     }
 
     void announceIfDue() {
         if (announcement != null
-                && hasActivity
-                && checkedMillis >= dueMillis
+                && haveHoldsChanged
+                && lastMeasuredMillis >= nextAnnouncementMillis
                 && log.read(LockStateMachine::format) >= announcement.requiredFormat()) {
-            hasActivity = false;
-            dueMillis = checkedMillis + REPEAT_MILLIS;
+            haveHoldsChanged = false;
+            nextAnnouncementMillis = lastMeasuredMillis + REPEAT_MILLIS;
             // The result is ignored: if the proposal fails, other nodes mark their times as
             // estimates.
             log.propose(term, announcement, verdict -> {});

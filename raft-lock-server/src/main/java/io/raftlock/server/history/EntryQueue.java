@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class EntryQueue implements HoldObserver {
     static final long CAPACITY_BYTES = 16 << 20;
 
+    // Estimated heap sizes, excluding text.
     private static final int ENTRY_BYTES = 256;
     private static final int HOLD_BYTES = 320;
     private static final int NAME_BYTES = 72;
@@ -35,7 +36,7 @@ final class EntryQueue implements HoldObserver {
     /**
      * Creates an empty queue.
      *
-     * @param wakeReader run when the queue begins to fill up
+     * @param wakeReader run when the queue is more than a quarter full
      * @param droppedEntries counts the entries that were dropped in whole or in part
      */
     EntryQueue(long capacityBytes, Runnable wakeReader, AtomicLong droppedEntries) {
@@ -51,28 +52,28 @@ final class EntryQueue implements HoldObserver {
 
     @Override
     public void granted(LockName name) {
-        count(name, currentEntry.granted);
+        addIfRoom(name, currentEntry.grantedLocks);
     }
 
     @Override
     public void failed(LockName name) {
-        count(name, currentEntry.failed);
+        addIfRoom(name, currentEntry.failedTries);
     }
 
     /**
      * Records a name for the statistics, unless the queue is half full. The other half is reserved
      * for ended holds.
      */
-    private void count(LockName name, List<LockName> names) {
-        if (reserve(NAME_BYTES + 2L * name.value().length(), capacityBytes / 2)) {
+    private void addIfRoom(LockName name, List<LockName> names) {
+        if (tryReserve(NAME_BYTES + 2L * name.value().length(), capacityBytes / 2)) {
             names.add(name);
         }
     }
 
     @Override
     public void ended(HoldRecord hold) {
-        if (reserve(HOLD_BYTES + 2L * hold.textLength(), capacityBytes - ENTRY_BYTES)) {
-            currentEntry.ended.add(hold);
+        if (tryReserve(HOLD_BYTES + 2L * hold.textLength(), capacityBytes - ENTRY_BYTES)) {
+            currentEntry.endedHolds.add(hold);
         } else {
             currentEntry.isTruncated = true;
         }
@@ -84,15 +85,15 @@ final class EntryQueue implements HoldObserver {
     }
 
     @Override
-    public void entryApplied(long previous, long position, long clockMillis) {
+    public void entryApplied(long previousPosition, long position, long clockMillis) {
         AppliedEntry entry = currentEntry;
-        boolean fits = reserve(ENTRY_BYTES, capacityBytes);
+        boolean fits = tryReserve(ENTRY_BYTES, capacityBytes);
         currentEntry = new AppliedEntry();
         if (!fits || entry.isTruncated) {
             droppedEntries.incrementAndGet();
         }
         if (fits) {
-            entry.previous = previous;
+            entry.previousPosition = previousPosition;
             entry.position = position;
             entry.term = term;
             entry.clockMillis = clockMillis;
@@ -104,7 +105,7 @@ final class EntryQueue implements HoldObserver {
         }
     }
 
-    private boolean reserve(long bytes, long limitBytes) {
+    private boolean tryReserve(long bytes, long limitBytes) {
         boolean fits = queuedBytes.get() + currentEntry.bytes + bytes <= limitBytes;
         currentEntry.bytes += fits ? bytes : 0;
         return fits;

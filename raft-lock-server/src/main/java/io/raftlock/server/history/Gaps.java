@@ -18,7 +18,7 @@ import java.util.Map;
 final class Gaps {
     static final int MAX_PER_KIND = 32;
 
-    /** Gaps of kind {@link Kind#COUNTED} that are closer together than this are merged. */
+    /** The distance below which {@link Kind#COUNTED} gaps, whose holds were counted but not stored, are merged. */
     private static final long MERGE_DISTANCE_MILLIS = 60_000;
 
     private final Map<Kind, List<HistoryGap>> byKind = new EnumMap<>(Kind.class);
@@ -27,7 +27,7 @@ final class Gaps {
         savedGaps.forEach(gap -> ofKind(gap.kind()).add(gap));
     }
 
-    /** Adds a gap that ends no earlier than the others of its kind. */
+    /** Adds a gap, which must not end before any existing gap of its kind. */
     void add(HistoryGap gap) {
         List<HistoryGap> gaps = ofKind(gap.kind());
         gaps.add(gap);

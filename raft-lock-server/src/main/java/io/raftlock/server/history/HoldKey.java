@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
  */
 record HoldKey(HoldRecord.Id id, long token, long lastToken, long endedMillis, String name) {
     /** The first byte of each key in the index by lock name. The index's values are hold keys. */
-    private static final byte INDEX = 9;
+    private static final byte INDEX_CODE = 9;
 
     private static final int ID_BYTES = Long.BYTES + Integer.BYTES;
     private static final int FIXED_BYTES = 1 + ID_BYTES + 3 * Long.BYTES;
@@ -48,13 +48,15 @@ record HoldKey(HoldRecord.Id id, long token, long lastToken, long endedMillis, S
      */
     static byte[] indexPrefix(String name) {
         byte[] bytes = name.getBytes(UTF_8);
-        return ByteBuffer.allocate(bytes.length + 2).put(INDEX).put(bytes).array();
+        return ByteBuffer.allocate(bytes.length + 2).put(INDEX_CODE).put(bytes).array();
     }
 
+    /** Returns a hold's key in the index by lock name. */
     static byte[] index(String name, HoldRecord.Id id) {
         return withId(indexPrefix(name), id);
     }
 
+    /** Returns the leading bytes of a hold's key: the space's code and the hold's id. */
     static byte[] start(Space space, HoldRecord.Id id) {
         return withId(prefix(space), id);
     }

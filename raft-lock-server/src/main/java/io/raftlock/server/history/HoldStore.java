@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * which writes them atomically without syncing. Owned by the history thread.
  */
 final class HoldStore implements AutoCloseable {
-    private static final byte[] CHECKPOINT = {0};
+    private static final byte[] CHECKPOINT_KEY = {0};
     private static final long MAX_BUFFER_BYTES = 4 << 20;
     private static final int MAX_OPEN_FILES = 32;
 
@@ -37,7 +37,7 @@ final class HoldStore implements AutoCloseable {
      * The minimum ratio of the store's size to its write buffer's size. The other RocksDB size
      * limits are derived from the buffer's size.
      */
-    private static final int MIN_BUFFERS = 64;
+    private static final int MIN_STORE_TO_BUFFER_RATIO = 64;
 
     private final Options options;
     private final RocksDB db;
@@ -52,12 +52,12 @@ final class HoldStore implements AutoCloseable {
     /** Opens the store, or creates it. RocksDB's library must have been loaded. */
     static HoldStore open(Path directory, long sizeBytes) throws IOException {
         Files.createDirectories(directory);
-        Options options = options(Math.min(MAX_BUFFER_BYTES, sizeBytes / MIN_BUFFERS));
+        Options options = options(Math.min(MAX_BUFFER_BYTES, sizeBytes / MIN_STORE_TO_BUFFER_RATIO));
         try {
             return new HoldStore(options, RocksDB.open(options, directory.toString()));
         } catch (RocksDBException failure) {
             options.close();
-            throw translate(failure);
+            throw toIoException(failure);
         }
     }
 
@@ -79,8 +79,8 @@ final class HoldStore implements AutoCloseable {
                 .setLevel0StopWritesTrigger(4)
                 .setSoftPendingCompactionBytesLimit(8 * bufferBytes)
                 .setHardPendingCompactionBytesLimit(8 * bufferBytes)
-                // The default priority postpones files of deletions, which are small and overlap
-                // many others.
+                // The default priority would postpone compacting files of tombstones, because they
+                // are small and overlap many other files.
                 .setCompactionPriority(CompactionPriority.OldestSmallestSeqFirst)
                 // Keep compactions small, because their input stays on disk until they finish.
                 .setMaxCompactionBytes(4 * bufferBytes)
@@ -105,7 +105,7 @@ final class HoldStore implements AutoCloseable {
         }
     }
 
-    private static IOException translate(RocksDBException failure) {
+    private static IOException toIoException(RocksDBException failure) {
         Status status = failure.getStatus();
         String message = String.valueOf(failure.getMessage());
         boolean mayBeTransient =
@@ -117,20 +117,20 @@ final class HoldStore implements AutoCloseable {
                 : new DamagedStoreException(failure);
     }
 
-    private interface Access<T> {
+    private interface RocksCall<T> {
         T run() throws RocksDBException;
     }
 
-    private static <T> T access(Access<T> access) throws IOException {
+    private static <T> T callRocks(RocksCall<T> call) throws IOException {
         try {
-            return access.run();
+            return call.run();
         } catch (RocksDBException failure) {
-            throw translate(failure);
+            throw toIoException(failure);
         }
     }
 
     Checkpoint checkpoint() throws IOException {
-        byte[] value = access(() -> db.get(CHECKPOINT));
+        byte[] value = callRocks(() -> db.get(CHECKPOINT_KEY));
         return value == null ? Checkpoint.EMPTY : StoreCodec.decode(value, Checkpoint.class);
     }
 
@@ -139,7 +139,7 @@ final class HoldStore implements AutoCloseable {
         byte[] key = HoldKey.of(space, hold);
         byte[] index = HoldKey.index(hold.name().value(), hold.id());
         byte[] value = StoreCodec.encode(hold);
-        return access(
+        return callRocks(
                 () -> {
                     batch.put(key, value);
                     batch.put(index, key);
@@ -159,10 +159,10 @@ final class HoldStore implements AutoCloseable {
     void commit(Checkpoint checkpoint) throws IOException {
         byte[] value = StoreCodec.encode(checkpoint);
         try {
-            batch.put(CHECKPOINT, value);
+            batch.put(CHECKPOINT_KEY, value);
             db.write(unsyncedWrites, batch);
         } catch (RocksDBException failure) {
-            throw translate(failure);
+            throw toIoException(failure);
         } finally {
             batch.clear();
         }
@@ -188,15 +188,15 @@ final class HoldStore implements AutoCloseable {
     final class Cursor implements AutoCloseable {
         private final RocksIterator iterator = db.newIterator();
         private final byte[] prefix;
-        private final boolean isIndex;
+        private final boolean usesNameIndex;
         private final boolean isBackward;
         private final HoldRecord.Id start;
         private byte[] rawKey = {};
         private @Nullable HoldKey key;
 
-        private Cursor(byte[] prefix, boolean isIndex, HoldRecord.Id start, boolean isBackward) {
+        private Cursor(byte[] prefix, boolean usesNameIndex, HoldRecord.Id start, boolean isBackward) {
             this.prefix = prefix;
-            this.isIndex = isIndex;
+            this.usesNameIndex = usesNameIndex;
             this.start = start;
             this.isBackward = isBackward;
         }
@@ -226,7 +226,7 @@ final class HoldStore implements AutoCloseable {
         }
 
         HoldRecord hold() throws IOException {
-            byte[] value = isIndex ? access(() -> db.get(rawKey)) : iterator.value();
+            byte[] value = usesNameIndex ? callRocks(() -> db.get(rawKey)) : iterator.value();
             return StoreCodec.decode(value == null ? new byte[0] : value, HoldRecord.class);
         }
 
@@ -236,7 +236,7 @@ final class HoldStore implements AutoCloseable {
         long delete() throws IOException {
             HoldKey holdKey = HoldKey.parse(rawKey);
             byte[] index = HoldKey.index(holdKey.name(), holdKey.id());
-            return access(
+            return callRocks(
                     () -> {
                         batch.delete(rawKey);
                         batch.delete(index);
@@ -259,7 +259,7 @@ final class HoldStore implements AutoCloseable {
                 byte[] iteratorKey = iterator.key();
                 int length = Math.min(iteratorKey.length, prefix.length);
                 if (Arrays.equals(iteratorKey, 0, length, prefix, 0, prefix.length)) {
-                    rawKey = isIndex ? iterator.value() : iteratorKey;
+                    rawKey = usesNameIndex ? iterator.value() : iteratorKey;
                     key = HoldKey.parse(rawKey);
                 }
                 return;
@@ -267,7 +267,7 @@ final class HoldStore implements AutoCloseable {
             try {
                 iterator.status();
             } catch (RocksDBException failure) {
-                throw translate(failure);
+                throw toIoException(failure);
             }
         }
 

@@ -33,7 +33,7 @@ import java.util.function.Predicate;
 public final class LockHistory implements AutoCloseable {
     private static final long CYCLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long EXPIRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long CLOSE_MILLIS = 1_000;
+    private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
 
     /**
      * The timeout of a query. It is shorter than a gateway's, so that the gateway can still ask
@@ -42,12 +42,12 @@ public final class LockHistory implements AutoCloseable {
     private static final long QUERY_TIMEOUT_MILLIS = 1_500;
 
     private static final int MAX_QUERIES = 16;
-    private static final int MAX_UNLOGGED = 16_384;
-    private static final int MAX_BUSIEST = 100;
+    private static final int MAX_UNLOGGED_FAILURES = 16_384;
+    private static final int MAX_BUSIEST_LOCKS = 100;
     private static final int MAX_SAMPLED_QUEUES = 1_000;
 
     /**
-     * The longest period that one sample may cover. A late sample does not show how long the queues
+     * The longest period that one sample of the locks' queue lengths may cover. A late sample does not show how long the queues
      * were in the meantime.
      */
     private static final long MAX_SAMPLE_MILLIS = 1_000;
@@ -88,7 +88,7 @@ public final class LockHistory implements AutoCloseable {
             new EntryQueue(
                     EntryQueue.CAPACITY_BYTES, () -> LockSupport.unpark(thread), droppedEntries);
     private final BlockingQueue<Query> queries = new ArrayBlockingQueue<>(MAX_QUERIES);
-    private final BlockingQueue<LockName> unloggedFailures = new ArrayBlockingQueue<>(MAX_UNLOGGED);
+    private final BlockingQueue<LockName> unloggedFailures = new ArrayBlockingQueue<>(MAX_UNLOGGED_FAILURES);
     private volatile @Nullable ClockAnnouncer announcer;
     private volatile boolean isClosing;
 
@@ -114,6 +114,7 @@ public final class LockHistory implements AutoCloseable {
 
     // -- apply thread
 
+    /** Returns the observer through which the state machine reports to this history. */
     public HoldObserver observer() {
         return queue;
     }
@@ -131,7 +132,7 @@ public final class LockHistory implements AutoCloseable {
                 new ClockAnnouncer(term, clockMillis, node.log(), node::clusterMillis, epochMillis);
     }
 
-    /** Called when this node stops leading. The cluster clock must not have stopped yet. */
+    /** Called when this node stops leading. Must be called before the cluster clock is stopped. */
     public void leaderStopped() {
         announcer = null;
     }
@@ -158,12 +159,12 @@ public final class LockHistory implements AutoCloseable {
      */
     public CompletableFuture<Response> ask(Request request, Predicate<String> isVisible) {
         if (request instanceof Request.ReadHistory read) {
-            return submit(() -> search(read, isVisible), unavailable());
+            return submit(() -> search(read, isVisible), unavailablePage());
         }
         Request.ListBusiest list = (Request.ListBusiest) request;
         Predicate<LockName> filter =
                 name -> name.value().startsWith(list.prefix()) && isVisible.test(name.value());
-        int limit = Math.max(1, Math.min(MAX_BUSIEST, list.most()));
+        int limit = Math.max(1, Math.min(MAX_BUSIEST_LOCKS, list.most()));
         return submit(
                 () ->
                         new Response.Busiest(
@@ -185,7 +186,7 @@ public final class LockHistory implements AutoCloseable {
     }
 
     /** Returns a page that reports the whole history as a gap, which other nodes can fill. */
-    private Response unavailable() {
+    private Response unavailablePage() {
         long position = node.log().read(state -> state.reports().position());
         HistoryGap gap =
                 new HistoryGap(
@@ -210,7 +211,7 @@ public final class LockHistory implements AutoCloseable {
         isClosing = true;
         LockSupport.unpark(thread);
         try {
-            thread.join(CLOSE_MILLIS);
+            thread.join(CLOSE_TIMEOUT_MILLIS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -220,9 +221,9 @@ public final class LockHistory implements AutoCloseable {
 
     private void run() {
         try (keeper) {
-            boolean isLast = false;
-            while (!isLast) {
-                isLast = isClosing;
+            boolean isLastCycle = false;
+            while (!isLastCycle) {
+                isLastCycle = isClosing;
                 runCycle();
                 if (!isClosing && queries.isEmpty()) {
                     LockSupport.parkNanos(CYCLE_NANOS);
@@ -236,7 +237,7 @@ public final class LockHistory implements AutoCloseable {
         try {
             keeper.open(node.clusterId());
             drain();
-            countUnlogged();
+            countUnloggedFailures();
             sampleQueues();
             expireIfDue();
             if (query != null && !query.response().isDone()) {
@@ -267,7 +268,7 @@ public final class LockHistory implements AutoCloseable {
             }
             if (activeAnnouncer != null && entry.term == activeAnnouncer.term()) {
                 busyLocks.count(entry, nowMillis, nowMillis);
-                if (entry.concernsHolds()) {
+                if (entry.beginsOrEndsHolds()) {
                     activeAnnouncer.holdsChanged();
                 }
             } else if (recorder != null) {
@@ -284,9 +285,9 @@ public final class LockHistory implements AutoCloseable {
         }
         if (recorder != null && hasRecorded) {
             recorder.commit();
-            keeper.succeeded();
+            keeper.logRecovery();
         } else if (isDiskLow) {
-            keeper.paused("the disk is almost full");
+            keeper.logOutage("the disk is almost full");
         }
     }
 
@@ -294,17 +295,17 @@ public final class LockHistory implements AutoCloseable {
         Command.AnnounceClock clock = activeAnnouncer.measure();
         if (clock != null && activeAnnouncer.equals(announcer)) {
             if (recorder != null) {
-                // Apply the offset directly, because a log that is kept at an older format accepts
-                // no announcements.
-                recorder.clock().learn(clock);
+                // Apply the offset locally too, because the announcement cannot be proposed while
+                // the cluster uses an older log format.
+                recorder.clock().applyAnnouncement(clock);
             }
             activeAnnouncer.announceIfDue();
         }
     }
 
-    private void countUnlogged() {
+    private void countUnloggedFailures() {
         AppliedEntry tries = new AppliedEntry();
-        if (unloggedFailures.drainTo(tries.failed) > 0) {
+        if (unloggedFailures.drainTo(tries.failedTries) > 0) {
             long nowMillis = epochMillis.getAsLong();
             busyLocks.count(tries, nowMillis, nowMillis);
         }
@@ -327,7 +328,7 @@ public final class LockHistory implements AutoCloseable {
         Map<LockName, Integer> queues =
                 node.log().read(state -> state.reports().queueLengths(MAX_SAMPLED_QUEUES));
         long nowMillis = epochMillis.getAsLong();
-        queues.forEach((name, length) -> busyLocks.waited(name, length * millis, nowMillis));
+        queues.forEach((name, length) -> busyLocks.addWaitingTime(name, length * millis, nowMillis));
     }
 
     private void expireIfDue() throws IOException {
@@ -347,7 +348,7 @@ public final class LockHistory implements AutoCloseable {
         drain();
         Recorder recorder = keeper.current();
         return recorder == null
-                ? unavailable()
+                ? unavailablePage()
                 : response(
                         currentHolds.position(),
                         new Search(recorder, node.log(), request, isVisible, currentHolds).run());

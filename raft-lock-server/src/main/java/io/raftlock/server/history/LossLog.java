@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Logs lost holds, at a limited rate. Owned by the apply thread. */
+/** Logs a rate-limited warning when a holder loses its lock. Owned by the apply thread. */
 public final class LossLog {
     static final int LINES_PER_MINUTE = 100;
 
@@ -29,14 +29,14 @@ public final class LossLog {
     private final Map<SessionId, Integer> linesBySession = new HashMap<>();
     private int lines;
     private long minuteBeganNanos;
-    private boolean hasOmitted;
+    private boolean hasWarnedOfRateLimit;
 
     /** Logs a lost hold, unless a rate limit has been reached. */
     public void lost(HoldRecord hold, long nowNanos) {
         if (lines == 0 || nowNanos - minuteBeganNanos >= MINUTE_NANOS) {
             minuteBeganNanos = nowNanos;
             lines = 0;
-            hasOmitted = false;
+            hasWarnedOfRateLimit = false;
             linesBySession.clear();
         }
         if (lines < LINES_PER_MINUTE
@@ -50,8 +50,8 @@ public final class LossLog {
                     hold.user().isEmpty() ? "" : ", user " + quoted(hold.user()),
                     hold.token(),
                     cause(hold));
-        } else if (!hasOmitted) {
-            hasOmitted = true;
+        } else if (!hasWarnedOfRateLimit) {
+            hasWarnedOfRateLimit = true;
             LOG.warn(
                     "more locks were lost in this minute than are logged: see raft-lock history --lost");
         }

@@ -18,15 +18,16 @@ import java.util.function.LongPredicate;
  * be closed after any failure. Owned by the history thread.
  *
  * <p>An entry at or below the recorder's position is a replay, and is skipped. Each entry also
- * carries its predecessor's position. If that differs from the recorder's, a gap is recorded,
+ * carries its predecessor's position. If the predecessor is not the last recorded entry, a gap is recorded,
  * whether the cause was a full queue, a full disk, a crash, an installed snapshot or a discarded
  * store.
  */
 final class Recorder implements AutoCloseable {
-    /** Bounds the memory of a batch, and the time for which eviction keeps the queue waiting. */
-    private static final int MAX_BATCH = 2_000;
+    /** The number of changes at which a batch is written, to bound its memory. */
+    private static final int MAX_BATCH_CHANGES = 2_000;
 
-    private static final int MAX_EVICTED = 100_000;
+    /** Bounds the time that an eviction takes, during which new entries wait in the queue. */
+    private static final int MAX_HOLDS_PER_EVICTION = 100_000;
 
     private final HoldStore store;
     private final Admission admission = new Admission();
@@ -87,7 +88,7 @@ final class Recorder implements AutoCloseable {
     }
 
     /** Ties the store to a cluster. Returns false if the store belongs to another cluster. */
-    boolean claimFor(String id) {
+    boolean tryBindToCluster(String id) {
         if (clusterId.isEmpty()) {
             clusterId = id;
         }
@@ -110,28 +111,28 @@ final class Recorder implements AutoCloseable {
         if (entry.position <= position) {
             return;
         }
-        if (entry.previous != position || entry.isTruncated) {
-            long lastPosition = entry.isTruncated ? entry.position : entry.previous;
+        if (entry.previousPosition != position || entry.isTruncated) {
+            long lastPosition = entry.isTruncated ? entry.position : entry.previousPosition;
             gaps.add(unrecordedGap(position, lastPosition, entry.clockMillis));
         }
         if (entry.term != term) {
             clock.termEnded(clockMillis);
         }
         if (entry.announcement != null) {
-            clock.learn(entry.announcement);
+            clock.applyAnnouncement(entry.announcement);
         }
         position = entry.position;
         term = entry.term;
         clockMillis = entry.clockMillis;
         store(entry);
-        if (uncommittedChanges >= MAX_BATCH || store.isBatchFull()) {
+        if (uncommittedChanges >= MAX_BATCH_CHANGES || store.isBatchFull()) {
             commit();
         }
     }
 
     private void store(AppliedEntry entry) throws IOException {
         int omittedHolds = 0;
-        for (HoldRecord hold : entry.ended) {
+        for (HoldRecord hold : entry.endedHolds) {
             Space space = admission.admit(hold);
             if (space == null) {
                 omittedHolds++;
@@ -144,12 +145,13 @@ final class Recorder implements AutoCloseable {
             gaps.add(
                     new HistoryGap(
                             Kind.COUNTED,
-                            entry.previous,
+                            entry.previousPosition,
                             position,
                             clockMillis,
                             clockMillis,
                             omittedHolds));
         }
+        // Even if no hold was stored, the new position must be written.
         uncommittedChanges = Math.max(1, uncommittedChanges);
     }
 
@@ -189,13 +191,13 @@ final class Recorder implements AutoCloseable {
         try (HoldStore.Cursor holds = store.scan(space, scanStart(space), false)) {
             HoldKey key = holds.key();
             for (int count = 0;
-                    count < MAX_EVICTED && key != null && shouldEvict.test(key.endedMillis());
+                    count < MAX_HOLDS_PER_EVICTION && key != null && shouldEvict.test(key.endedMillis());
                     count++) {
                 usedBytes.merge(space, -holds.delete(), Long::sum);
                 gaps.add(
                         new HistoryGap(
-                                space.deletion, 0, key.id().position(), 0, key.endedMillis(), 0));
-                if (++uncommittedChanges >= MAX_BATCH || store.isBatchFull()) {
+                                space.deletionGapKind, 0, key.id().position(), 0, key.endedMillis(), 0));
+                if (++uncommittedChanges >= MAX_BATCH_CHANGES || store.isBatchFull()) {
                     write();
                 }
                 holds.advance();
@@ -207,7 +209,7 @@ final class Recorder implements AutoCloseable {
 
     /** Returns the id at which to start scanning a space, to avoid stepping over deleted holds. */
     private HoldRecord.Id scanStart(Space space) {
-        HistoryGap deletionGap = gaps.last(space.deletion);
+        HistoryGap deletionGap = gaps.last(space.deletionGapKind);
         return deletionGap == null
                 ? HoldRecord.Id.START
                 : new HoldRecord.Id(deletionGap.lastPosition(), 0);
@@ -228,7 +230,7 @@ final class Recorder implements AutoCloseable {
                             clockMillis,
                             usage,
                             gaps.all(),
-                            clock.saved()));
+                            clock.offsetsToSave()));
         }
     }
 

@@ -27,22 +27,22 @@ final class Search {
      * The time budget for one page. The {@link EntryQueue} fills up during a search, so a long
      * search continues on the next page.
      */
-    private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MAX_PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**
      * The size budget for a page's holds. It leaves room in the frame for two more holds of the
      * largest size, the gaps and the node addresses.
      */
-    private static final int MAX_BYTES = 36_000;
+    private static final int MAX_PAGE_BYTES = 36_000;
 
-    private static final int FIXED_BYTES = 90;
+    private static final int FIXED_BYTES_PER_HOLD = 90;
     private static final int MAX_BYTES_PER_CHAR = 3;
 
     /**
-     * How many stored holds are examined to find a successor. One is not enough, because the holds
+     * How many stored holds are examined to find the hold that was granted next after a given hold ended. One is not enough, because the holds
      * of a shared lock do not end in the order of their grants.
      */
-    private static final int MAX_SUCCESSORS = 256;
+    private static final int MAX_SUCCESSOR_CANDIDATES = 256;
 
     private final Recorder recorder;
     private final LeaderLog log;
@@ -85,6 +85,7 @@ final class Search {
     }
 
     Page run() throws IOException {
+        // Only the first page includes the holds that have not ended.
         if (request.cursor().equals(HoldRecord.Id.OPEN)) {
             addCurrentHolds();
         }
@@ -121,7 +122,7 @@ final class Search {
             if (!query.matches(hold)) {
                 continue;
             }
-            if (resultBytes > MAX_BYTES / 2) {
+            if (resultBytes > MAX_PAGE_BYTES / 2) {
                 omitsCurrentHolds = true;
                 return;
             }
@@ -145,8 +146,8 @@ final class Search {
                 addIfMatching(recorder.clock().toEpoch(cursor.hold()));
             }
             cursor.advance();
-            boolean isFull = endedHoldCount >= request.most() || resultBytes > MAX_BYTES;
-            if (isFull || System.nanoTime() - startNanos > MAX_NANOS) {
+            boolean isFull = endedHoldCount >= request.most() || resultBytes > MAX_PAGE_BYTES;
+            if (isFull || System.nanoTime() - startNanos > MAX_PAGE_NANOS) {
                 return HoldStore.newest(cursors) == null ? HoldRecord.Id.START : key.id();
             }
         }
@@ -162,8 +163,7 @@ final class Search {
     }
 
     /**
-     * Returns whether the position is too early for a hold with the query's token to have ended
-     * there.
+     * Returns whether the position is too early for a hold with the query's token to have ended there. The two are comparable because tokens are derived from log positions.
      */
     private boolean precedesToken(long position) {
         return position <= query.token() - LogPosition.MAX_BATCH;
@@ -189,7 +189,7 @@ final class Search {
                 new ArrayList<>(CurrentHolds.read(log, List.of(hold.name())).holds());
         try (HoldStore.Cursor holds =
                 recorder.store().scan(hold.name().value(), hold.id(), false)) {
-            for (int count = 0; count < MAX_SUCCESSORS && holds.key() != null; count++) {
+            for (int count = 0; count < MAX_SUCCESSOR_CANDIDATES && holds.key() != null; count++) {
                 candidates.add(holds.hold());
                 holds.advance();
             }
@@ -202,7 +202,7 @@ final class Search {
 
     private void add(HoldRecord hold) {
         if (results.add(hold)) {
-            resultBytes += FIXED_BYTES + MAX_BYTES_PER_CHAR * hold.textLength();
+            resultBytes += FIXED_BYTES_PER_HOLD + MAX_BYTES_PER_CHAR * hold.textLength();
         }
     }
 
@@ -212,7 +212,7 @@ final class Search {
         for (HistoryGap each :
                 recorder.gapsUpTo(currentHolds.position(), currentHolds.clockMillis())) {
             HistoryGap gap = recorder.clock().toEpoch(each);
-            if (!concernsQuery(gap)) {
+            if (!mayHideMatches(gap)) {
                 continue;
             }
             if (gap.kind() != Kind.COUNTED) {
@@ -237,7 +237,7 @@ final class Search {
      * Returns whether the gap may hide holds that match the query. A hold that ended in the gap may
      * have begun at any earlier time, unless it was a short hold.
      */
-    private boolean concernsQuery(HistoryGap gap) {
+    private boolean mayHideMatches(HistoryGap gap) {
         if (precedesToken(gap.lastPosition())
                 || (gap.toMillis() != 0 && gap.toMillis() < query.sinceMillis())) {
             return false;

@@ -7,9 +7,11 @@ import io.raftlock.protocol.HistoryGap;
  * another.
  */
 enum Space {
-    /** Lost holds, and the next hold of each such lock. */
+    /** Holds that their owners lost, and the first hold of the same lock after each loss. */
     LOST(1, 25, HistoryGap.Kind.DELETED_LOST),
+    /** Holds that lasted longer than {@link Admission#SHORT_MILLIS}. */
     LONG(2, 40, HistoryGap.Kind.DELETED_LONG),
+    /** Holds that lasted at most {@link Admission#SHORT_MILLIS}. */
     SHORT(3, 15, HistoryGap.Kind.DELETED_SHORT),
     /**
      * Long or short holds beyond a lock's {@linkplain Admission#ALLOWANCE allowance}, and short
@@ -17,7 +19,7 @@ enum Space {
      */
     BUSY(4, 15, HistoryGap.Kind.DELETED_BUSY),
     /**
-     * Holds beyond a lock's allowance in {@link #LOST}. Separate from {@link #BUSY}, so that a
+     * Holds that would belong in {@link #LOST}, but exceed their lock's allowance per minute. Separate from {@link #BUSY}, so that a
      * search for losses is fast.
      */
     OFTEN_LOST(5, 5, HistoryGap.Kind.DELETED_OFTEN_LOST);
@@ -29,11 +31,11 @@ enum Space {
     final int percent;
 
     /** The kind of gap recorded when holds are deleted from this space. */
-    final HistoryGap.Kind deletion;
+    final HistoryGap.Kind deletionGapKind;
 
-    Space(int code, int percent, HistoryGap.Kind deletion) {
+    Space(int code, int percent, HistoryGap.Kind deletionGapKind) {
         this.code = (byte) code;
         this.percent = percent;
-        this.deletion = deletion;
+        this.deletionGapKind = deletionGapKind;
     }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the store open. After a failure it tries again later, and it replaces a store that is
+ * Keeps the history store open: reopens it some time after a failure, and replaces a store that is
  * damaged or belongs to another cluster. Owned by the history thread.
  */
 final class StoreKeeper implements AutoCloseable {
@@ -20,7 +20,7 @@ final class StoreKeeper implements AutoCloseable {
     private final long sizeBytes;
     private @Nullable Recorder recorder;
     private long nextRetryNanos = System.nanoTime();
-    private boolean hasFailed;
+    private boolean isInOutage;
 
     StoreKeeper(Path directory, long sizeBytes) {
         this.directory = directory;
@@ -44,7 +44,7 @@ final class StoreKeeper implements AutoCloseable {
                 replace("is damaged (" + damage.getMessage() + ")");
             }
         }
-        if (recorder != null && !recorder.claimFor(clusterId)) {
+        if (recorder != null && !recorder.tryBindToCluster(clusterId)) {
             replace("belongs to another cluster");
         }
     }
@@ -57,9 +57,9 @@ final class StoreKeeper implements AutoCloseable {
     }
 
     /** Logs the end of an outage, if there was one. */
-    void succeeded() {
-        if (hasFailed) {
-            hasFailed = false;
+    void logRecovery() {
+        if (isInOutage) {
+            isInOutage = false;
             LOG.info("recording history again");
         }
     }
@@ -79,14 +79,14 @@ final class StoreKeeper implements AutoCloseable {
                 failure.addSuppressed(replaceFailure);
             }
         }
-        paused(failure.toString());
+        logOutage(failure.toString());
         LOG.debug("the history failed", failure);
     }
 
     /** Logs the first cause of each outage. */
-    void paused(String why) {
-        if (!hasFailed) {
-            hasFailed = true;
+    void logOutage(String why) {
+        if (!isInOutage) {
+            isInOutage = true;
             LOG.warn("cannot record history in {} ({}): locks are not affected", directory, why);
         }
     }

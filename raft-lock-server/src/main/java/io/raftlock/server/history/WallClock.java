@@ -36,7 +36,7 @@ final class WallClock {
         trim();
     }
 
-    void learn(Command.AnnounceClock clock) {
+    void applyAnnouncement(Command.AnnounceClock clock) {
         offsets.tailMap(clock.afterMillis()).clear();
         offsets.put(clock.afterMillis(), clock.offsetMillis());
         trim();
@@ -54,7 +54,7 @@ final class WallClock {
         return offset != null && offset.getValue() != UNKNOWN;
     }
 
-    /** Returns the time since the epoch, or 0 if the time is 0 or no offset is known. */
+    /** Converts a cluster time to epoch milliseconds. Returns 0 if the cluster time is 0 or no offset is known. */
     long toEpoch(long clockMillis) {
         if (clockMillis == 0) {
             return 0;
@@ -62,7 +62,8 @@ final class WallClock {
         if (isExact(clockMillis)) {
             return clockMillis + offsets.lowerEntry(clockMillis).getValue();
         }
-        // Offsets only grow, so a later term's offset gives the latest possible time.
+        // Estimate with the next known offset, or else with the newest one. Offsets only grow, so a
+        // later term's offset gives the latest possible time.
         for (Map<Long, Long> candidates :
                 List.of(offsets.tailMap(clockMillis), offsets.descendingMap())) {
             for (long offset : candidates.values()) {
@@ -92,7 +93,7 @@ final class WallClock {
                 gap.count());
     }
 
-    List<Checkpoint.Offset> saved() {
+    List<Checkpoint.Offset> offsetsToSave() {
         return offsets.entrySet().stream()
                 .map(each -> new Checkpoint.Offset(each.getKey(), each.getValue()))
                 .toList();

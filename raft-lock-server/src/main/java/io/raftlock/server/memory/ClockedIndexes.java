@@ -10,9 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Assigns the indexes of an in-memory log so that its fencing tokens, which are derived from the
- * indexes, are above those of earlier clusters and below those of later ones. Indexes start from
- * the wall clock, like the tokens of a restored cluster. A log without a disk is fast enough to
- * overtake the clock, so the indexes are throttled. Owned by the log's thread.
+ * indexes, are above those of earlier clusters and below those of later ones. The first index is computed from the wall clock, as in a restored cluster. An in-memory log could use up indexes faster than the clock advances, and so reach the tokens of a later cluster; this class throttles the log to prevent that. Owned by the log's thread.
  */
 final class ClockedIndexes implements LongUnaryOperator {
     /** The clock time that one index represents, rounded up. */
@@ -21,7 +19,7 @@ final class ClockedIndexes implements LongUnaryOperator {
 
     private final Supplier<Instant> wallClock;
     private final LongSupplier nanoClock;
-    private long clockIndex;
+    private long minIndex;
     private long nextDueNanos;
 
     ClockedIndexes(Supplier<Instant> wallClock, LongSupplier nanoClock) {
@@ -32,13 +30,12 @@ final class ClockedIndexes implements LongUnaryOperator {
 
     /** Makes the next entry's tokens higher than all that any cluster has issued until now. */
     void skipToClock() {
-        clockIndex = FirstState.indexAt(wallClock.get(), 0);
+        minIndex = FirstState.indexAt(wallClock.get(), 0);
         nextDueNanos = nanoClock.getAsLong() + 2 * NANOS_PER_ENTRY;
     }
 
     /**
-     * Returns the index of the next entry, after waiting until the clock is ahead of every token
-     * that the entry can issue.
+     * Returns the index of the next entry, after waiting until a cluster that started now would issue only higher tokens than this entry can.
      */
     @Override
     public long applyAsLong(long lastIndex) {
@@ -47,6 +44,6 @@ final class ClockedIndexes implements LongUnaryOperator {
             Thread.onSpinWait();
         }
         nextDueNanos += NANOS_PER_ENTRY;
-        return Math.max(lastIndex + 1, clockIndex);
+        return Math.max(lastIndex + 1, minIndex);
     }
 }

@@ -14,7 +14,7 @@ import io.raftlock.server.net.NodeFacts;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Describes an in-memory node, and refuses the requests of {@link Administration}. */
+/** Reports the address, status and members of an in-memory node, and refuses all {@linkplain Administration administrative} requests. */
 final class MemoryFacts implements NodeFacts, Administration {
     private final String address;
     private final ReplicatedLog log;

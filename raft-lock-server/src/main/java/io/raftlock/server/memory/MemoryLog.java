@@ -33,7 +33,7 @@ public final class MemoryLog implements ReplicatedLog {
 
     private record Proposal(long term, Command command, Consumer<Verdict> verdict, long dueNanos) {}
 
-    private final Executor thread;
+    private final Executor executor;
     private final LongSupplier nanoClock;
     private final String address;
     private final LongUnaryOperator nextIndex;
@@ -52,11 +52,11 @@ public final class MemoryLog implements ReplicatedLog {
     /**
      * Creates a log with consecutive indexes.
      *
-     * @param thread runs tasks in order, on the thread that owns this log
+     * @param executor runs tasks in order, on the thread that owns this log
      * @param address the address of the only member
      */
-    public MemoryLog(Executor thread, LongSupplier nanoClock, String address) {
-        this(thread, nanoClock, address, last -> last + 1);
+    public MemoryLog(Executor executor, LongSupplier nanoClock, String address) {
+        this(executor, nanoClock, address, last -> last + 1);
     }
 
     /**
@@ -65,9 +65,9 @@ public final class MemoryLog implements ReplicatedLog {
      * @param nextIndex maps the index of the last entry to that of the next
      */
     MemoryLog(
-            Executor thread, LongSupplier nanoClock, String address, LongUnaryOperator nextIndex) {
+            Executor executor, LongSupplier nanoClock, String address, LongUnaryOperator nextIndex) {
         this.nextIndex = nextIndex;
-        this.thread = thread;
+        this.executor = executor;
         this.nanoClock = nanoClock;
         this.address = address;
     }
@@ -105,9 +105,9 @@ public final class MemoryLog implements ReplicatedLog {
      * open.
      */
     public boolean expire(SessionId session) {
-        Optional<Long> last = read(state -> state.lastCommand(session));
-        last.ifPresent(command -> apply(new Command.ExpireSession(session, command)));
-        return last.isPresent();
+        Optional<Long> lastCommand = read(state -> state.lastCommand(session));
+        lastCommand.ifPresent(command -> apply(new Command.ExpireSession(session, command)));
+        return lastCommand.isPresent();
     }
 
     /** Delays each subsequent client command by the given duration. */
@@ -121,7 +121,7 @@ public final class MemoryLog implements ReplicatedLog {
     }
 
     /**
-     * Applies the proposals that are due. Returns the delay until the next call, in nanoseconds.
+     * Applies the proposals that are due. Returns the nanoseconds until the next proposal is due, or {@link Long#MAX_VALUE} if there is none.
      */
     long turn(long nowNanos) {
         Proposal next = pendingProposals.peek();
@@ -172,7 +172,7 @@ public final class MemoryLog implements ReplicatedLog {
 
     @Override
     public void propose(long term, Command command, Consumer<Verdict> verdict) {
-        thread.execute(
+        executor.execute(
                 () -> {
                     long delayNanos = command instanceof Command.Numbered ? delay.toNanos() : 0;
                     long nowNanos = nanoClock.getAsLong();
@@ -194,12 +194,12 @@ public final class MemoryLog implements ReplicatedLog {
 
     @Override
     public void appendOffered() {
-        // Each command is an entry of its own.
+        // Nothing to flush: offer() proposes each command at once, as a separate entry.
     }
 
     @Override
     public void confirmLeadership(Consumer<Boolean> callback) {
-        thread.execute(() -> callback.accept(isLeading()));
+        executor.execute(() -> callback.accept(isLeading()));
     }
 
     @Override

@@ -28,12 +28,12 @@ import java.util.concurrent.TimeUnit;
  * <p>The {@link TickLoop} thread owns everything except the connections. Each method blocks until
  * its change has taken effect.
  *
- * <p>This class has no dependencies beyond the client's, so that it can run inside any program.
+ * <p>This class has no dependencies beyond those of the client library, so that it can run inside any program.
  */
 public final class MemoryNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryNode.class);
     private static final int FIRST_PORT = 15_000;
-    private static final int AFTER_LAST_PORT = 32_000;
+    private static final int END_PORT_EXCLUSIVE = 32_000;
     private static final int MAX_BIND_ATTEMPTS = 100;
     private static final int MAX_CONNECTIONS = 10_000;
     private static final long CALL_TIMEOUT_SECONDS = 10;
@@ -59,6 +59,7 @@ public final class MemoryNode implements AutoCloseable {
         LockService service =
                 new LockService(facts, facts, log, clock, loop, StateLimit.ofSharedHeap());
         log.start(service, clock::clusterMillis);
+        // Each turn() runs the work that is due, and returns the delay until more is due.
         loop.start(now -> Math.min(log.turn(now), service.turn(now)));
         restart();
         listener.open(service.frontEnd());
@@ -68,7 +69,7 @@ public final class MemoryNode implements AutoCloseable {
         InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
         IOException lastFailure = new IOException("no port tried");
         for (int i = 0; i < MAX_BIND_ATTEMPTS; i++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, AFTER_LAST_PORT);
+            int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, END_PORT_EXCLUSIVE);
             try {
                 listener.bind(new InetSocketAddress(loopback, port));
                 return port;
@@ -95,10 +96,7 @@ public final class MemoryNode implements AutoCloseable {
         run(log::lead);
     }
 
-    /**
-     * Makes the next tokens higher than all that any cluster has issued until now, as they are at
-     * startup.
-     */
+    /** Raises future fencing tokens above every token that any cluster has issued so far. The node also does this at startup. */
     public void raiseTokens() {
         run(indexes::skipToClock);
     }

@@ -56,7 +56,7 @@ final class Backlog {
             return null;
         }
 
-        /** Releases a command's share of the backlog. Does nothing if the size is 0. */
+        /** Releases a command's share of the backlog. A size of 0 stands for a command that was never counted. */
         void remove(int size) {
             commands -= size == 0 ? 0 : 1;
             bytes -= size;

@@ -24,13 +24,14 @@ import java.util.Map;
 /**
  * One execution path through a command or script: what it assumes about the keys, and what it would
  * change. Methods named in the past tense describe the keys before any change. If the assumptions
- * so far do not decide a test, this branch assumes that it is true, and another branch explores the
+ * so far do not decide a test, this branch assumes that the test passes, and another branch explores the
  * opposite result.
  *
- * <p>An {@code int key} is an index into the keys of the {@link Plan}. Its lock name may be free,
+ * <p>An {@code int key} is an index into the keys of the {@link Plan}. The lock name at that index may be free,
  * held as a Redis key, or in use as another kind of lock.
  */
 final class Branch {
+    // The results of TTL and PTTL for a missing key, and for a key without an expiry.
     private static final long NO_KEY = -2;
     private static final long PERSISTENT = -1;
 
@@ -67,6 +68,7 @@ final class Branch {
         return netChanges;
     }
 
+    /** Returns the index of the key that a command argument names. */
     int key(String word) {
         // Decoding costs as much as many steps of a script, so it is done once per word.
         return keysByWord.computeIfAbsent(word, unknown -> key(context.names().of(word)));
@@ -81,16 +83,18 @@ final class Branch {
     }
 
     /** Deducts evaluation steps from the budget that all branches share. */
-    void spend(int steps) {
-        context.spend(steps);
+    void spendSteps(int steps) {
+        context.spendSteps(steps);
     }
 
-    // -- before any change
+    // -- the keys before any change
 
+    /** Whether the name was in use, as a Redis key or as any other kind of lock. */
     boolean existed(int key) {
         return assume(new Test(key, Check.EXISTS, NO_VALUE, 0));
     }
 
+    /** Whether the name was held as a Redis key. */
     boolean wasKey(int key) {
         return assume(new Test(key, Check.IS_KEY, NO_VALUE, 0));
     }
@@ -109,6 +113,7 @@ final class Branch {
         if (!version.exists()) {
             return !existed(key);
         }
+        // A version without a token means that the name was in use as another kind of lock.
         return version.token() == 0 ? existed(key) && !wasKey(key) : assume(version.toTest(key));
     }
 
@@ -120,6 +125,7 @@ final class Branch {
         return millis > 1 && assume(new Test(key, Check.TTL_BELOW, NO_VALUE, millis));
     }
 
+    /** Returns the test's result in this branch, forking an alternative if it is undecided. */
     private boolean assume(Test test) {
         Boolean impliedResult = context.impliedResult(test, assumptions);
         if (impliedResult != null) {
@@ -131,14 +137,14 @@ final class Branch {
         return true;
     }
 
-    // -- with the changes so far
+    // -- the keys after this branch's changes so far
 
     boolean exists(int key) {
         Change change = changes[key];
         return change == null ? existed(key) : change.action() != Action.DELETE;
     }
 
-    /** Whether the name is a Redis key. This port may not change other locks. */
+    /** Whether the name is a Redis key. The Redis port may not change other locks. */
     boolean isKey(int key) {
         return changes[key] == null ? wasKey(key) : exists(key);
     }
@@ -153,7 +159,7 @@ final class Branch {
                 || context.identifiesHolder(key, assumptions);
     }
 
-    /** Returns the result of GET. */
+    /** Returns the result of GET as a Lua value, in which false means a missing key. */
     Object value(int key) {
         Change change = changes[key];
         if (change != null && change.action() == Action.DELETE) {
@@ -161,7 +167,7 @@ final class Branch {
         }
         return change != null && hasNewValue(change)
                 ? Words.of(change.value())
-                : new LuaValues.Stored(key);
+                : new LuaValues.StoredValue(key);
     }
 
     private static boolean hasNewValue(Change change) {

@@ -41,9 +41,9 @@ final class Commands {
                     "cluster_enabled:0",
                     "");
 
-    private static final Set<String> ENDS_MULTI = Set.of("EXEC", "DISCARD", "QUIT");
+    private static final Set<String> COMMANDS_ENDING_MULTI = Set.of("EXEC", "DISCARD", "QUIT");
 
-    /** What all connections of the port share. */
+    /** The services and settings that all connections of the Redis port share. */
     record Shared(
             Upstreams upstreams,
             Scripts scripts,
@@ -54,10 +54,10 @@ final class Commands {
     /** Notifies the listener of changes in a connection's state. */
     interface Events {
         /** Called when the leader first accepts this connection's caller. */
-        void identified();
+        void onAuthenticated();
 
         /** Called when the connection subscribes to a Sentinel channel. */
-        void subscribed();
+        void onSubscribed();
     }
 
     private final Shared shared;
@@ -71,7 +71,7 @@ final class Commands {
     private KeyNames names = KeyNames.DEFAULT;
     private boolean hasQuit;
     private boolean isInputClosed;
-    private boolean isIdentified;
+    private boolean isAuthenticated;
     private @Nullable QueuedAcquire latestAcquire;
 
     Commands(Shared shared, long id, String host, Events events) {
@@ -97,7 +97,7 @@ final class Commands {
         return sentinel.switchMessage(master);
     }
 
-    /** Records that a command could not be read. */
+    /** Records that a command was too large to read, which aborts an open transaction. */
     void markUnreadable() {
         multi.markUnreadable();
     }
@@ -106,10 +106,7 @@ final class Commands {
         return hasQuit;
     }
 
-    /**
-     * Cancels the current wait and prevents new ones, because the client has closed its side of the
-     * connection.
-     */
+    /** Stops any {@code RAFTLOCK.ACQUIRE} that is waiting for its lock, and prevents later ones from waiting. Called when the connection will receive no more commands. */
     void abandonWaits() {
         isInputClosed = true;
         if (latestAcquire != null) {
@@ -124,7 +121,7 @@ final class Commands {
      */
     Task parse(List<String> words) {
         String command = Words.upper(words.get(0));
-        if (multi.isOpen() && !ENDS_MULTI.contains(command)) {
+        if (multi.isOpen() && !COMMANDS_ENDING_MULTI.contains(command)) {
             return Task.done(multi.queue(command, words));
         }
         return KeyCalls.isCommand(command)
@@ -134,8 +131,8 @@ final class Commands {
 
     private Task parseOtherCommand(String command, List<String> words) {
         return switch (command) {
-            case "EVAL", "EVALSHA" -> transact(new Plan(names, shared.scripts().walk(words)));
-            case "WATCH" -> watch(multi.watch(words, names));
+            case "EVAL", "EVALSHA" -> transact(new Plan(names, shared.scripts().evaluator(words)));
+            case "WATCH" -> watch(multi.beginWatch(words, names));
             case "UNWATCH" -> runAndReplyOk(multi::reset);
             case "MULTI" -> runAndReplyOk(multi::begin);
             case "EXEC" -> exec();
@@ -146,9 +143,9 @@ final class Commands {
                 yield runAndReplyOk(multi::reset);
             }
             case "SENTINEL" -> sentinel.command(words);
-            case "SUBSCRIBE" -> sentinel.subscribe(words, events::subscribed);
+            case "SUBSCRIBE" -> sentinel.subscribe(words, events::onSubscribed);
             case "UNSUBSCRIBE" -> sentinel.unsubscribe(words);
-            case "SCRIPT" -> Task.done(shared.scripts().manage(words));
+            case "SCRIPT" -> Task.done(shared.scripts().handleScriptCommand(words));
             case "RAFTLOCK.TOKEN" -> token(words);
             case "RAFTLOCK.ACQUIRE" -> acquire(new QueuedAcquire(shared.upstreams(), names, words));
             case "HELLO" -> hello(words);
@@ -161,7 +158,7 @@ final class Commands {
             case "SELECT" -> select(words);
             case "CLIENT" -> Task.done(client(words));
             case "INFO" -> Task.done(new Reply.Bulk(INFO));
-            case "QUIT" -> Task.alone(this::quit);
+            case "QUIT" -> Task.exclusive(this::quit);
             case "CLUSTER", "READONLY", "ASKING" ->
                     throw new Refusal(
                             "ERR raft-lock has no cluster mode: use the nodes as Sentinels, or one of them as a single Redis server");
@@ -178,15 +175,15 @@ final class Commands {
     }
 
     private Task watch(List<LockName> keys) {
-        return Task.alone(
+        return Task.exclusive(
                 () ->
                         shared.upstreams()
                                 .of(caller)
                                 .readVersions(keys)
                                 .thenApply(
                                         versions -> {
-                                            markIdentified();
-                                            multi.watched(keys, versions);
+                                            markAuthenticated();
+                                            multi.completeWatch(keys, versions);
                                             return Reply.OK;
                                         }));
     }
@@ -214,15 +211,15 @@ final class Commands {
                                 .transact(transaction)
                                 .thenApply(
                                         result -> {
-                                            markIdentified();
+                                            markAuthenticated();
                                             return plan.reply(result);
                                         }));
     }
 
-    private void markIdentified() {
-        if (!isIdentified) {
-            isIdentified = true;
-            events.identified();
+    private void markAuthenticated() {
+        if (!isAuthenticated) {
+            isAuthenticated = true;
+            events.onAuthenticated();
         }
     }
 
@@ -240,13 +237,13 @@ final class Commands {
     }
 
     private Task acquire(QueuedAcquire next) {
-        return Task.alone(
+        return Task.exclusive(
                 () -> {
                     latestAcquire = next;
                     if (isInputClosed) {
                         next.abandon();
                     }
-                    return next.run(caller, this::markIdentified);
+                    return next.run(caller, this::markAuthenticated);
                 });
     }
 
@@ -256,20 +253,20 @@ final class Commands {
             throw new Refusal("NOPROTO unsupported protocol version");
         }
         Login login = null;
-        for (int at = 2; at < words.size(); at += 2) {
-            String option = Words.upper(words.get(at));
-            if (option.equals("AUTH") && at + 2 < words.size()) {
-                login = parseLogin(words.get(at + 1), words.get(at + 2));
-                at++;
-            } else if (option.equals("SETNAME") && at + 1 < words.size()) {
-                setName(words.get(at + 1));
+        for (int index = 2; index < words.size(); index += 2) {
+            String option = Words.upper(words.get(index));
+            if (option.equals("AUTH") && index + 2 < words.size()) {
+                login = parseLogin(words.get(index + 1), words.get(index + 2));
+                index++;
+            } else if (option.equals("SETNAME") && index + 1 < words.size()) {
+                setName(words.get(index + 1));
             } else {
                 throw new Refusal(
                         "ERR syntax error: HELLO takes AUTH user secret and SETNAME name");
             }
         }
         Login credentials = login;
-        return Task.alone(
+        return Task.exclusive(
                 () ->
                         (credentials == null
                                         ? CompletableFuture.completedFuture(Reply.OK)
@@ -297,7 +294,7 @@ final class Commands {
         Login login =
                 parseLogin(
                         words.size() == 2 ? "default" : words.get(1), words.get(words.size() - 1));
-        return Task.alone(() -> logIn(login));
+        return Task.exclusive(() -> logIn(login));
     }
 
     private static Login parseLogin(String user, String secret) {
@@ -315,7 +312,7 @@ final class Commands {
                 .thenApply(
                         attached -> {
                             caller = next;
-                            markIdentified();
+                            markAuthenticated();
                             return Reply.OK;
                         });
     }
@@ -331,7 +328,7 @@ final class Commands {
             return Task.done(new Reply.Array(List.of(new Reply.Bulk("pong"), text)));
         }
         Reply pong = words.size() == 1 ? new Reply.Status("PONG") : new Reply.Bulk(words.get(1));
-        return Task.alone(() -> shared.upstreams().awaitLeader().thenApply(known -> pong));
+        return Task.exclusive(() -> shared.upstreams().awaitLeader().thenApply(known -> pong));
     }
 
     private Task select(List<String> words) {
@@ -365,7 +362,7 @@ final class Commands {
             default ->
                     throw new Refusal(
                             "ERR unknown subcommand '%s': CLIENT has SETNAME, GETNAME, SETINFO and ID here"
-                                    .formatted(Words.shown(words.get(1))));
+                                    .formatted(Words.excerpt(words.get(1))));
         };
     }
 

@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
 
 /**
  * Evaluates a key command, from a client or a script, under the key states that one {@link Branch}
- * assumes. The result is the value that a script would receive.
+ * assumes. The result is the value that a Lua script would receive, so integers are doubles and a nil reply is false.
  */
 final class KeyCalls {
     private static final Set<String> COMMANDS =
@@ -53,18 +53,18 @@ final class KeyCalls {
         command = Words.upper(word(0));
     }
 
-    static boolean isCommand(String upperCase) {
-        return COMMANDS.contains(upperCase);
+    static boolean isCommand(String upperCaseName) {
+        return COMMANDS.contains(upperCaseName);
     }
 
-    static boolean isAllowedInScripts(String upperCase) {
-        return isCommand(upperCase) || ONLY_IN_SCRIPTS.contains(upperCase);
+    static boolean isAllowedInScripts(String upperCaseName) {
+        return isCommand(upperCaseName) || ONLY_IN_SCRIPTS.contains(upperCaseName);
     }
 
     static void requireAllowedInScripts(String command) {
         String name = Words.upper(command);
         if (!isAllowedInScripts(name)) {
-            throw new UnsupportedScript("calls " + Words.shown(name));
+            throw new UnsupportedScript("calls " + Words.excerpt(name));
         }
     }
 
@@ -81,19 +81,19 @@ final class KeyCalls {
     }
 
     Object run() {
-        branch.spend(arguments.size());
+        branch.spendSteps(arguments.size());
         return switch (command) {
             case "SET" -> set();
             case "SETNX", "MSETNX" -> setIfAllFree(command.equals("SETNX") ? 3 : Integer.MAX_VALUE);
             case "SETEX" -> setWithExpiry(SECOND_MILLIS);
             case "PSETEX" -> setWithExpiry(1);
             case "MSET" -> setAll();
-            case "GET" -> branch.value(onlyKey());
+            case "GET" -> branch.value(singleKey());
             case "MGET" -> new LuaValues.Table(allKeys().stream().map(branch::value).toList());
-            case "GETRANGE" -> prefix();
+            case "GETRANGE" -> getRange();
             case "EXISTS" -> countKeys(branch::exists);
-            case "TTL" -> branch.ttl(onlyKey(), SECOND_MILLIS);
-            case "PTTL" -> branch.ttl(onlyKey(), 1);
+            case "TTL" -> branch.ttl(singleKey(), SECOND_MILLIS);
+            case "PTTL" -> branch.ttl(singleKey(), 1);
             case "EXPIRE" -> expire(SECOND_MILLIS);
             case "PEXPIRE" -> expire(1);
             case "DEL", "UNLINK" -> countKeys(this::delete);
@@ -142,10 +142,7 @@ final class KeyCalls {
         return ok();
     }
 
-    /**
-     * Returns true if the script has found the key free or has compared its value, and otherwise
-     * refuses the write.
-     */
+    /** Refuses a write unless the branch has found the key free, or has matched its value or version. Always returns true, so that it can serve as the condition of a SET. */
     private boolean requireKnownHolder(int key) {
         if (!branch.knowsHolder(key)) {
             throw unconditionalSet();
@@ -181,6 +178,7 @@ final class KeyCalls {
     }
 
     private List<Integer> keysOfPairs() {
+        // The maximum of 0 refuses a command whose last key has no value.
         requireCount(3, arguments.size() % 2 == 1 ? Integer.MAX_VALUE : 0);
         List<Integer> keys = new ArrayList<>();
         for (int index = 1; index < arguments.size(); index += 2) {
@@ -189,7 +187,7 @@ final class KeyCalls {
         return keys;
     }
 
-    private Object prefix() {
+    private Object getRange() {
         requireCount(4, 4);
         int key = key(1);
         long last = Words.integer(word(3));
@@ -236,7 +234,7 @@ final class KeyCalls {
     }
 
     private Object getAndDelete() {
-        int key = onlyKey();
+        int key = singleKey();
         Object value = branch.value(key);
         boolean unused = delete(key);
         return value;
@@ -262,7 +260,7 @@ final class KeyCalls {
 
     private boolean hasValue(int key, String expected) {
         Object value = branch.value(key);
-        return value instanceof LuaValues.Stored
+        return value instanceof LuaValues.StoredValue
                 ? branch.hadValue(key, expected)
                 : value.equals(expected);
     }
@@ -289,7 +287,7 @@ final class KeyCalls {
                         .formatted(command.toLowerCase(Locale.ROOT)));
     }
 
-    private int onlyKey() {
+    private int singleKey() {
         requireCount(2, 2);
         return key(1);
     }

@@ -14,7 +14,7 @@ import java.util.HexFormat;
 record KeyNames(int database) {
     static final KeyNames DEFAULT = new KeyNames(0);
 
-    private static final String BINARY = "redis-binary/";
+    private static final String BINARY_PREFIX = "redis-binary/";
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     /**
@@ -36,15 +36,15 @@ record KeyNames(int database) {
     private static String text(String key) {
         try {
             String text = ExactText.decode(key.getBytes(StandardCharsets.ISO_8859_1));
-            return text.isEmpty() || hasControl(text) ? escaped(key) : text;
+            return text.isEmpty() || hasControlCharacter(text) ? escaped(key) : text;
         } catch (CharacterCodingException binary) {
             return escaped(key);
         }
     }
 
-    private static boolean hasControl(String text) {
-        for (int at = 0; at < text.length(); at++) {
-            if (Character.isISOControl(text.charAt(at))) {
+    private static boolean hasControlCharacter(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isISOControl(text.charAt(i))) {
                 return true;
             }
         }
@@ -52,9 +52,9 @@ record KeyNames(int database) {
     }
 
     private static String escaped(String key) {
-        StringBuilder name = new StringBuilder(BINARY);
-        for (int at = 0; at < key.length(); at++) {
-            char next = key.charAt(at);
+        StringBuilder name = new StringBuilder(BINARY_PREFIX);
+        for (int i = 0; i < key.length(); i++) {
+            char next = key.charAt(i);
             if (next >= ' ' && next <= '~' && next != '%') {
                 name.append(next);
             } else {

@@ -48,7 +48,7 @@ final class LeaderSession {
         /** Called when the leader refuses the session for a reason that is not transient. */
         void refused(Refusal why);
 
-        /** Called with a push or a keep-alive response. */
+        /** Called with a message that the leader has pushed, or with a keep-alive response. */
         void received(Response message);
     }
 
@@ -72,7 +72,7 @@ final class LeaderSession {
         return new SessionSecret(RANDOM.nextLong(), RANDOM.nextLong());
     }
 
-    /** Returns the id, if requests can be sent; otherwise null. */
+    /** Returns the session's id if the session is ready for requests, and null otherwise. */
     @Nullable SessionId attachedId() {
         return isAttached ? id : null;
     }
@@ -101,19 +101,19 @@ final class LeaderSession {
         if (link != null && !leadership.leaderId().equals(leaderId)) {
             link.close();
         }
-        Link opened = link == null ? route.platform().toLeader(leadership, caller) : null;
-        if (opened == null) {
+        Link newLink = link == null ? route.platform().toLeader(leadership, caller) : null;
+        if (newLink == null) {
             return;
         }
-        link = opened;
+        link = newLink;
         leaderId = leadership.leaderId();
-        opened.onClose(
+        newLink.onClose(
                 () -> {
                     link = null;
                     isAttached = false;
                 });
-        opened.onPush(this::onPush);
-        handleWhenAnswered(opened, opened.welcome());
+        newLink.onPush(this::onPush);
+        handleWhenAnswered(newLink, newLink.welcome());
     }
 
     private void handleWhenAnswered(Link source, CompletableFuture<Response> answer) {

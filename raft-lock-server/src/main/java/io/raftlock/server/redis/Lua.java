@@ -17,6 +17,7 @@ final class Lua {
 
     record Call(Expression function, List<Expression> arguments) implements Expression {}
 
+    /** A unary operation. The operator {@code ()} stands for a parenthesized expression. */
     record Unary(String operator, Expression operand) implements Expression {}
 
     record Binary(String operator, Expression left, Expression right) implements Expression {}
@@ -35,6 +36,7 @@ final class Lua {
     /** Assigns to a {@link Name} or an {@link Index}. */
     record Assign(Expression target, Expression value) implements Statement {}
 
+    /** A function call used as a statement. */
     record Evaluate(Call call) implements Statement {}
 
     record If(Expression condition, Block then, Statement otherwise) implements Statement {}

@@ -34,7 +34,7 @@ final class LuaLibrary {
     record Member(String name) {
         Member {
             if (!NAMES.contains(name)) {
-                throw new UnsupportedScript("uses '%s'".formatted(Words.shown(name)));
+                throw new UnsupportedScript("uses '%s'".formatted(Words.excerpt(name)));
             }
         }
     }
@@ -80,7 +80,7 @@ final class LuaLibrary {
         return arguments.get(0);
     }
 
-    /** Returns the value as the text of a status or error reply, refusing all but a plain line. */
+    /** Returns the value as the text of a status or error reply, which must be a single non-empty line without a NUL or a leading hyphen. */
     static String line(Object value) {
         if (value instanceof String text && text.matches("[^-\0\r\n][^\0\r\n]*")) {
             return text;
@@ -97,7 +97,7 @@ final class LuaLibrary {
     }
 
     private Object toText(Object value) {
-        if (value instanceof LuaValues.Stored stored) {
+        if (value instanceof LuaValues.StoredValue stored) {
             return branch.existed(stored.key()) ? stored : "false";
         }
         if (value == NIL) {
@@ -107,7 +107,7 @@ final class LuaLibrary {
     }
 
     private String typeOf(Object value) {
-        if (value instanceof LuaValues.Stored stored) {
+        if (value instanceof LuaValues.StoredValue stored) {
             return branch.existed(stored.key()) ? "string" : "boolean";
         } else if (value instanceof String || value instanceof LuaValues.Prefix) {
             return "string";
@@ -136,8 +136,8 @@ final class LuaLibrary {
             throw wrongArguments("string.sub", "a string and two positive indexes");
         }
         String text = LuaValues.text(arguments.get(0));
-        long first = LuaValues.whole(arguments.get(1));
-        long last = LuaValues.whole(arguments.get(2));
+        long first = LuaValues.wholeNumber(arguments.get(1));
+        long last = LuaValues.wholeNumber(arguments.get(2));
         if (first < 1 || last < 0 || last > Integer.MAX_VALUE) {
             throw wrongArguments("string.sub", "a string and two positive indexes");
         }

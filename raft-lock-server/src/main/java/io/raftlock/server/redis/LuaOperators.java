@@ -1,7 +1,7 @@
 package io.raftlock.server.redis;
 
 import io.raftlock.server.redis.LuaValues.Prefix;
-import io.raftlock.server.redis.LuaValues.Stored;
+import io.raftlock.server.redis.LuaValues.StoredValue;
 import io.raftlock.server.redis.LuaValues.Ttl;
 
 /**
@@ -18,7 +18,7 @@ final class LuaOperators {
     }
 
     boolean isTrue(Object value) {
-        if (value instanceof Stored stored) {
+        if (value instanceof StoredValue stored) {
             return branch.existed(stored.key());
         }
         return value != LuaValues.NIL && !value.equals(false);
@@ -69,8 +69,8 @@ final class LuaOperators {
 
     private static Object add(Object left, Object right, int sign) {
         if (left instanceof Ttl ttl && ttl.unitMillis() == 1) {
-            long addedMillis = ttl.addedMillis() + sign * LuaValues.whole(right);
-            return new Ttl(ttl.key(), LuaValues.whole((double) addedMillis), 1);
+            long addedMillis = ttl.addedMillis() + sign * LuaValues.wholeNumber(right);
+            return new Ttl(ttl.key(), LuaValues.wholeNumber((double) addedMillis), 1);
         }
         return requireFinite(LuaValues.number(left) + sign * LuaValues.number(right));
     }
@@ -89,13 +89,13 @@ final class LuaOperators {
             }
             return isEqual(right, left);
         }
-        if (left instanceof Stored stored) {
+        if (left instanceof StoredValue stored) {
             return right instanceof String value
                     ? branch.hadValue(stored.key(), value)
                     : right.equals(false) && !branch.existed(stored.key());
         }
         if (left instanceof Prefix prefix) {
-            return right instanceof String value && isPrefix(prefix, value);
+            return right instanceof String value && prefixEquals(prefix, value);
         }
         if (left instanceof Ttl ttl) {
             return right instanceof Double && !isLess(ttl, right) && !isLess(right, ttl);
@@ -106,11 +106,12 @@ final class LuaOperators {
         return left.equals(right);
     }
 
+    /** Whether the value depends on a key's state, which is unknown during evaluation. */
     private static boolean isSymbolic(Object value) {
-        return value instanceof Stored || value instanceof Prefix || value instanceof Ttl;
+        return value instanceof StoredValue || value instanceof Prefix || value instanceof Ttl;
     }
 
-    private boolean isPrefix(Prefix prefix, String value) {
+    private boolean prefixEquals(Prefix prefix, String value) {
         if (value.isEmpty()) {
             throw new UnsupportedScript("compares a part of a value with an empty string");
         }
@@ -135,7 +136,9 @@ final class LuaOperators {
 
     private boolean isBelow(Ttl ttl, double bound) {
         long unit = ttl.unitMillis();
+        // Convert the bound to the key's original remaining time in milliseconds, by undoing the
+        // rounding and whatever the script has added.
         return branch.hadTtlBelow(
-                ttl.key(), LuaValues.whole(bound) * unit - unit / 2 - ttl.addedMillis());
+                ttl.key(), LuaValues.wholeNumber(bound) * unit - unit / 2 - ttl.addedMillis());
     }
 }

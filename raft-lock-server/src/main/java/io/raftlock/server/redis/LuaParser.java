@@ -17,8 +17,8 @@ final class LuaParser {
     static final int MAX_SCRIPT_BYTES = 8 * 1024;
 
     private static final int MAX_DEPTH = 50;
-    private static final int UNARY_PRIORITY = 7;
-    private static final Map<String, Integer> PRIORITIES =
+    private static final int UNARY_PRECEDENCE = 7;
+    private static final Map<String, Integer> BINARY_PRECEDENCE =
             Map.ofEntries(
                     Map.entry("or", 1),
                     Map.entry("and", 2),
@@ -189,17 +189,17 @@ final class LuaParser {
         return expressions;
     }
 
-    /** Parses an expression, consuming operators that bind more tightly than {@code priority}. */
-    private Expression expression(int priority) {
+    /** Parses an expression, consuming operators that bind more tightly than {@code precedence}. */
+    private Expression expression(int precedence) {
         descend();
         Expression left =
                 nextIs("not") || nextIs("-") || nextIs("#")
-                        ? new Lua.Unary(take().text(), expression(UNARY_PRIORITY))
+                        ? new Lua.Unary(take().text(), expression(UNARY_PRECEDENCE))
                         : simpleExpression();
         while (peek().kind() == Kind.SYMBOL
-                && PRIORITIES.getOrDefault(peek().text(), 0) > priority) {
+                && BINARY_PRECEDENCE.getOrDefault(peek().text(), 0) > precedence) {
             String operator = take().text();
-            left = new Lua.Binary(operator, left, expression(PRIORITIES.getOrDefault(operator, 0)));
+            left = new Lua.Binary(operator, left, expression(BINARY_PRECEDENCE.getOrDefault(operator, 0)));
         }
         depth--;
         return left;
@@ -235,6 +235,7 @@ final class LuaParser {
         return new Lua.ListOf(elements);
     }
 
+    /** Parses a name or a parenthesized expression, and any indexes and calls that follow it. */
     private Expression suffixedExpression() {
         Expression prefix;
         if (accept("(")) {
@@ -306,7 +307,7 @@ final class LuaParser {
                     case END -> "ends too early";
                     case STRING -> "has an unexpected string";
                     case NAME, NUMBER, SYMBOL ->
-                            "has an unexpected '%s'".formatted(Words.shown(peek().text()));
+                            "has an unexpected '%s'".formatted(Words.excerpt(peek().text()));
                 });
     }
 }

@@ -6,8 +6,7 @@ import java.util.regex.Pattern;
 
 /**
  * The values of a script: {@link #NIL}, a {@link Boolean}, a {@link Double}, a {@link String}, or
- * one of the types here. Some are symbolic, because a script is analysed before the state of its
- * keys is known.
+ * one of the types here. A script is analysed before the state of its keys is known, so the records here are symbolic values: placeholders that refer to a key by its index in the {@link Plan}.
  */
 final class LuaValues {
     static final Object NIL = Nil.NIL;
@@ -19,11 +18,11 @@ final class LuaValues {
      * Non-decimal strings that real Lua may convert: those that C parses as numbers, or truncates
      * at a NUL.
      */
-    private static final Pattern OTHER_NUMBER =
+    private static final Pattern NON_DECIMAL_NUMBER =
             Pattern.compile("(?is)\\s*+[-+]?(0x|inf|nan).*|.*\0.*");
 
     /** Lua writes whole numbers below this without an exponent. */
-    private static final double MAX_EXACT = 1e14;
+    private static final double PLAIN_NOTATION_LIMIT = 1e14;
 
     private LuaValues() {}
 
@@ -77,10 +76,10 @@ final class LuaValues {
         }
     }
 
-    /** What GET returns for a key before any change: its value, or false. */
-    record Stored(int key) {}
+    /** The result of GET before the script changes the key: its value, or false if it is missing. */
+    record StoredValue(int key) {}
 
-    /** The first bytes of the value of a key before any change. */
+    /** The first bytes of a key's value before the script changes the key. */
     record Prefix(int key, int length) {}
 
     /**
@@ -104,14 +103,14 @@ final class LuaValues {
         if (value instanceof Double || value instanceof Ttl) {
             return value;
         }
-        if (value instanceof Stored || value instanceof Prefix) {
+        if (value instanceof StoredValue || value instanceof Prefix) {
             throw new UnsupportedScript("computes with the value of a key");
         }
         if (value instanceof String text) {
             if (DECIMAL.matcher(text).matches()) {
                 return Double.valueOf(text.strip());
             }
-            if (OTHER_NUMBER.matcher(text).matches()) {
+            if (NON_DECIMAL_NUMBER.matcher(text).matches()) {
                 throw new UnsupportedScript("has a number that is not decimal");
             }
         }
@@ -129,21 +128,21 @@ final class LuaValues {
     }
 
     /** Converts a value to an integer, refusing fractions and numbers that are too large. */
-    static long whole(Object value) {
+    static long wholeNumber(Object value) {
         double number = number(value);
-        if (number != Math.rint(number) || Math.abs(number) >= MAX_EXACT) {
+        if (number != Math.rint(number) || Math.abs(number) >= PLAIN_NOTATION_LIMIT) {
             throw new UnsupportedScript("uses a number that is not whole, or is too large");
         }
         return (long) number;
     }
 
-    /** Returns a string, or a number as a string. */
+    /** Converts a string or a whole number to a string, and refuses any other value. */
     static String text(Object value) {
         if (value instanceof String text) {
             return text;
         }
         if (value instanceof Double number && !number.equals(-0.0)) {
-            return Long.toString(whole(number));
+            return Long.toString(wholeNumber(number));
         }
         throw new UnsupportedScript(
                 value == NIL

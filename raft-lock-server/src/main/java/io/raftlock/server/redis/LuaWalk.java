@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Interprets one branch of a script with the arguments of a call. It changes no keys: the {@link
+ * A tree-walking interpreter that follows one execution path through a script, with given KEYS and ARGV. It changes no keys: the {@link
  * Branch} records what the script would do.
  */
 final class LuaWalk {
@@ -59,7 +59,7 @@ final class LuaWalk {
         this.branch = branch;
         this.keys = new Table(keys);
         this.arguments = new Table(arguments);
-        branch.spend(keys.size() + arguments.size());
+        branch.spendSteps(keys.size() + arguments.size());
         operators = new LuaOperators(branch);
         library = new LuaLibrary(branch);
     }
@@ -70,7 +70,7 @@ final class LuaWalk {
         return result == null ? NIL : result;
     }
 
-    /** Runs a statement, and returns its return value, {@link #BREAK}, or null to continue. */
+    /** Runs a statement, and returns the value of a {@code return}, {@link #BREAK} for a {@code break}, or null if execution continues with the next statement. */
     private @Nullable Object run(Statement statement) {
         descend();
         Object result = null;
@@ -106,41 +106,41 @@ final class LuaWalk {
     }
 
     private @Nullable Object run(Lua.Block block, List<String> names, List<Object> values) {
-        branch.spend(1);
+        branch.spendSteps(1);
         Variable outer = scope;
         declare(names, values);
         Object result = null;
-        for (int at = 0; result == null && at < block.statements().size(); at++) {
-            result = run(block.statements().get(at));
+        for (int i = 0; result == null && i < block.statements().size(); i++) {
+            result = run(block.statements().get(i));
         }
         scope = outer;
         return result;
     }
 
     private void declare(List<String> names, List<Object> values) {
-        branch.spend(names.size());
-        for (int at = 0; at < names.size(); at++) {
-            scope = new Variable(names.get(at), at < values.size() ? values.get(at) : NIL, scope);
+        branch.spendSteps(names.size());
+        for (int i = 0; i < names.size(); i++) {
+            scope = new Variable(names.get(i), i < values.size() ? values.get(i) : NIL, scope);
         }
     }
 
     private @Nullable Object forEach(Lua.ForEach loop) {
         Table list = table(evaluate(loop.list()));
         Object result = null;
-        for (int at = 1; result == null && at <= list.length(); at++) {
-            result = run(loop.body(), loop.names(), List.of((double) at, list.get(at)));
+        for (int i = 1; result == null && i <= list.length(); i++) {
+            result = run(loop.body(), loop.names(), List.of((double) i, list.get(i)));
         }
         return result == BREAK ? null : result;
     }
 
     private @Nullable Object forRange(Lua.ForRange loop) {
-        long at = LuaValues.whole(evaluate(loop.first()));
-        long last = LuaValues.whole(evaluate(loop.last()));
-        long step = LuaValues.whole(evaluate(loop.step()));
+        long i = LuaValues.wholeNumber(evaluate(loop.first()));
+        long last = LuaValues.wholeNumber(evaluate(loop.last()));
+        long step = LuaValues.wholeNumber(evaluate(loop.step()));
         Object result = null;
-        while (result == null && (step > 0 ? at <= last : at >= last)) {
-            result = run(loop.body(), List.of(loop.name()), List.of((double) at));
-            at += step;
+        while (result == null && (step > 0 ? i <= last : i >= last)) {
+            result = run(loop.body(), List.of(loop.name()), List.of((double) i));
+            i += step;
         }
         return result == BREAK ? null : result;
     }
@@ -149,14 +149,14 @@ final class LuaWalk {
         if (target instanceof Lua.Index index) {
             Table table = table(evaluate(index.table()));
             Object key = evaluate(index.key());
-            table.set(key instanceof Double ? LuaValues.whole(key) : 0, evaluate(source));
+            table.set(key instanceof Double ? LuaValues.wholeNumber(key) : 0, evaluate(source));
             return;
         }
         String name = ((Lua.Name) target).name();
         Variable variable = find(name);
         if (variable == null) {
             throw new UnsupportedScript(
-                    "sets the global variable '%s'".formatted(Words.shown(name)));
+                    "sets the global variable '%s'".formatted(Words.excerpt(name)));
         }
         variable.value = evaluate(source);
     }
@@ -164,7 +164,7 @@ final class LuaWalk {
     private @Nullable Variable find(String name) {
         Variable variable = scope;
         while (variable != null && !variable.name.equals(name)) {
-            branch.spend(1);
+            branch.spendSteps(1);
             variable = variable.outer;
         }
         return variable;
@@ -173,17 +173,17 @@ final class LuaWalk {
     /** Evaluates a list, whose last element may be a call of {@code unpack}. */
     private List<Object> evaluateAll(List<Expression> expressions) {
         List<Object> values = new ArrayList<>();
-        for (int at = 0; at < expressions.size(); at++) {
-            if (at == expressions.size() - 1
-                    && expressions.get(at) instanceof Lua.Call call
+        for (int i = 0; i < expressions.size(); i++) {
+            if (i == expressions.size() - 1
+                    && expressions.get(i) instanceof Lua.Call call
                     && call.function() instanceof Lua.Name name
                     && call.arguments().size() == 1
                     && evaluate(name).equals(UNPACK)) {
                 Table list = table(evaluate(call.arguments().get(0)));
-                branch.spend(list.length());
+                branch.spendSteps(list.length());
                 values.addAll(list.elements());
             } else {
-                values.add(evaluate(expressions.get(at)));
+                values.add(evaluate(expressions.get(i)));
             }
         }
         return values;
@@ -227,7 +227,7 @@ final class LuaWalk {
 
     private static Object element(Object container, Object key) {
         if (container instanceof Table table && key instanceof Double) {
-            return table.get(LuaValues.whole(key));
+            return table.get(LuaValues.wholeNumber(key));
         }
         if (container instanceof Status status && key instanceof String field) {
             return field.equals(status.isError ? "err" : "ok") ? status.line : NIL;
@@ -270,7 +270,7 @@ final class LuaWalk {
     }
 
     private void descend() {
-        branch.spend(1);
+        branch.spendSteps(1);
         if (++depth > MAX_DEPTH) {
             throw new UnsupportedScript("is nested too deeply");
         }

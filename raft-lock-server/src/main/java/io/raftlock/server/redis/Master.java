@@ -25,13 +25,13 @@ final class Master {
     /** How long to wait for the address; longer than an election takes. */
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-    private static final RedisCaller SENTINEL = new RedisCaller("sentinel", null);
+    private static final RedisCaller SENTINEL_CALLER = new RedisCaller("sentinel", null);
 
     private final GatewayNode node;
     private final GatewayPlatform platform;
     private final HostPort ownAddress;
 
-    /** The leader, in {@link #term}, to which the cached address or the pending query applies. */
+    /** The leader and term for which the address was cached or is being queried. */
     private String leaderId = "";
 
     private long term;
@@ -67,7 +67,7 @@ final class Master {
     }
 
     private void queryLeader(Leadership leadership) {
-        Link link = platform.toLeader(leadership, SENTINEL);
+        Link link = platform.toLeader(leadership, SENTINEL_CALLER);
         queryLink = link;
         if (link != null) {
             CompletableFuture<Void> unused =

@@ -22,7 +22,7 @@ final class Multi {
     static final int MAX_COMMANDS = 32;
 
     /** Commands that change the meaning of later ones, and so cannot be skipped. */
-    private static final Set<String> CHANGES_CONTEXT =
+    private static final Set<String> CONTEXT_CHANGING_COMMANDS =
             Set.of("WATCH", "UNWATCH", "MULTI", "EXEC", "DISCARD", "SELECT");
 
     private static final Reply QUEUED = new Reply.Status("QUEUED");
@@ -38,7 +38,7 @@ final class Multi {
 
     /**
      * The number of failed or unfinished WATCH commands, any of which aborts EXEC. Some clients
-     * ignore the reply to WATCH, and must not delete a key unguarded.
+     * ignore the reply to WATCH, and their transaction must not delete a key without the check that they asked for.
      */
     private int failedWatches;
 
@@ -46,16 +46,16 @@ final class Multi {
         this.scripts = scripts;
     }
 
-    static boolean changesContext(String upperCase) {
-        return CHANGES_CONTEXT.contains(upperCase);
+    static boolean changesContext(String upperCaseName) {
+        return CONTEXT_CHANGING_COMMANDS.contains(upperCaseName);
     }
 
     boolean isOpen() {
         return queuedCommands != null;
     }
 
-    /** Returns the names to read. Until {@link #watched} is called, the WATCH counts as failed. */
-    List<LockName> watch(List<String> words, KeyNames names) {
+    /** Begins a WATCH, and returns the lock names whose versions must be read. Until {@link #completeWatch} is called, the WATCH counts as failed. */
+    List<LockName> beginWatch(List<String> words, KeyNames names) {
         failedWatches++;
         Words.requireCount(words, 2, Integer.MAX_VALUE);
         List<LockName> newNames =
@@ -73,9 +73,9 @@ final class Multi {
     }
 
     /** Completes a WATCH by recording the versions that the leader reported. */
-    void watched(List<LockName> names, List<KeyVersion> versions) {
-        for (int at = 0; at < names.size(); at++) {
-            watchedVersions.put(names.get(at), versions.get(at));
+    void completeWatch(List<LockName> names, List<KeyVersion> versions) {
+        for (int i = 0; i < names.size(); i++) {
+            watchedVersions.put(names.get(i), versions.get(i));
         }
         failedWatches--;
     }
@@ -84,7 +84,7 @@ final class Multi {
         queuedCommands = new ArrayList<>();
     }
 
-    /** Records that a command could not be read, which aborts an open transaction. */
+    /** Records that a command was too large to read, which aborts an open transaction. */
     void markUnreadable() {
         hasRefusedCommand |= isOpen();
     }
@@ -108,20 +108,17 @@ final class Multi {
                     "a transaction may have at most %d commands and %d bytes"
                             .formatted(MAX_COMMANDS, RespDecoder.MAX_COMMAND_BYTES));
         }
-        if (!KeyCalls.isAllowedInScripts(command) && !Scripts.isCall(command)) {
+        if (!KeyCalls.isAllowedInScripts(command) && !Scripts.isEvalCommand(command)) {
             hasRefusedCommand = true;
             throw Refusal.byPolicy(
                     "a transaction may have only scripts and the commands that scripts may call, but has %s"
-                            .formatted(Words.shown(command)));
+                            .formatted(Words.excerpt(command)));
         }
         queuedCommands.add(words);
         return QUEUED;
     }
 
-    /**
-     * Returns how to answer an EXEC that is refused. Without watched keys, phpredis expects a list
-     * and hangs on an error. With watched keys, clients treat any list as success.
-     */
+    /** Returns the function that builds the reply to a refused EXEC. Without watched keys, the reply is normally a list with one error per command, because phpredis hangs on a single error. With watched keys it is a single error, because clients then treat any list as success. */
     Function<Refusal, Reply> refusalReply() {
         if (queuedCommands == null
                 || queuedCommands.isEmpty()
@@ -147,21 +144,21 @@ final class Multi {
             if (isAborted()) {
                 throw new Refusal("EXECABORT Transaction discarded because of previous errors.");
             }
-            List<Function<Branch, Object>> walks = commands.stream().map(this::walk).toList();
+            List<Function<Branch, Object>> evaluators = commands.stream().map(this::evaluator).toList();
             return new Plan(
                     names,
                     branch ->
                             areWatchedKeysUnchanged(branch)
-                                    ? results(branch, walks)
+                                    ? results(branch, evaluators)
                                     : Reply.NO_ARRAY);
         } finally {
             reset();
         }
     }
 
-    private Function<Branch, Object> walk(List<String> words) {
-        return Scripts.isCall(Words.upper(words.get(0)))
-                ? scripts.walk(words)
+    private Function<Branch, Object> evaluator(List<String> words) {
+        return Scripts.isEvalCommand(Words.upper(words.get(0)))
+                ? scripts.evaluator(words)
                 : branch -> new KeyCalls(branch, words).run();
     }
 
@@ -170,10 +167,10 @@ final class Multi {
                 .allMatch(each -> branch.hadVersion(branch.key(each.getKey()), each.getValue()));
     }
 
-    private static Object results(Branch branch, List<Function<Branch, Object>> walks) {
+    private static Object results(Branch branch, List<Function<Branch, Object>> evaluators) {
         List<Object> results = new ArrayList<>();
-        for (Function<Branch, Object> walk : walks) {
-            Object result = walk.apply(branch);
+        for (Function<Branch, Object> evaluator : evaluators) {
+            Object result = evaluator.apply(branch);
             results.add(result == LuaValues.NIL ? false : result);
         }
         return new LuaValues.Table(results);

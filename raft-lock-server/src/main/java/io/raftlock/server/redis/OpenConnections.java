@@ -15,16 +15,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the open connections, to notify subscribers of a new master and to disconnect all clients
+ * Tracks the open connections, to notify subscribers of a new Sentinel {@link Master} and to disconnect all clients
  * if the node has no leader. Clients and load balancers look for another node only after a
  * disconnect.
  */
 final class OpenConnections {
     /**
      * How long connections stay open without a leader; longer than an election. A new connection
-     * gets the full time, so that it learns why its commands fail.
+     * gets the full time, so that its client learns why its commands fail.
      */
-    private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long LEADERLESS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /**
      * The delay before a new master is published, which lets clients finish reconnecting. ioredis
@@ -36,7 +36,7 @@ final class OpenConnections {
     private final GatewayPlatform platform;
     private final Upstreams upstreams;
     private final Master master;
-    private final int maxProtected;
+    private final int maxProtectedSubscribers;
 
     /** The open connections and their opening times, oldest first. */
     private final Map<RedisConnection, Long> openedAtNanos = new LinkedHashMap<>();
@@ -50,20 +50,19 @@ final class OpenConnections {
     /**
      * Creates an empty registry.
      *
-     * @param maxProtected the maximum number of subscribers protected from eviction; limited
-     *     because anyone can subscribe
+     * @param maxProtectedSubscribers the maximum number of subscribers that are protected from eviction at the connection limit. There is a maximum because anyone can subscribe
      */
     OpenConnections(
             GatewayNode node,
             GatewayPlatform platform,
             Upstreams upstreams,
             Master master,
-            int maxProtected) {
+            int maxProtectedSubscribers) {
         this.master = master;
         this.node = node;
         this.platform = platform;
         this.upstreams = upstreams;
-        this.maxProtected = maxProtected;
+        this.maxProtectedSubscribers = maxProtectedSubscribers;
     }
 
     void add(RedisConnection connection) {
@@ -75,10 +74,10 @@ final class OpenConnections {
     }
 
     /** Registers a subscriber, and returns whether it should be protected from eviction. */
-    boolean subscribed(RedisConnection connection) {
+    boolean addSubscriber(RedisConnection connection) {
         return openedAtNanos.containsKey(connection)
                 && subscribers.add(connection)
-                && subscribers.size() <= maxProtected;
+                && subscribers.size() <= maxProtectedSubscribers;
     }
 
     void remove(RedisConnection connection) {
@@ -99,8 +98,8 @@ final class OpenConnections {
             if (!node.leadership().leaderId().isEmpty()) {
                 leaderSeenNanos = nowNanos;
                 publish(nowNanos);
-            } else if (nowNanos - leaderSeenNanos > LEADERLESS_NANOS) {
-                endOlderThan(nowNanos - LEADERLESS_NANOS);
+            } else if (nowNanos - leaderSeenNanos > LEADERLESS_TIMEOUT_NANOS) {
+                closeConnectionsOpenedBefore(nowNanos - LEADERLESS_TIMEOUT_NANOS);
             }
         } finally {
             scheduleTick();
@@ -118,7 +117,7 @@ final class OpenConnections {
         }
     }
 
-    private void endOlderThan(long cutoffNanos) {
+    private void closeConnectionsOpenedBefore(long cutoffNanos) {
         upstreams.failWaits(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
         List<RedisConnection> oldConnections =
                 openedAtNanos.entrySet().stream()

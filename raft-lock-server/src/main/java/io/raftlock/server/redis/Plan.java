@@ -22,7 +22,7 @@ import java.util.function.Function;
  * unsupported.
  */
 final class Plan {
-    /** What GET returns for a name that is in use, but not as a key. */
+    /** What GET returns for a name that is in use as a lock other than a Redis key. */
     static final String HELD_BY_OTHER = "raft-lock:held-by-another-client";
 
     private static final int MAX_REPLY_DEPTH = 4;
@@ -30,6 +30,7 @@ final class Plan {
 
     private interface ReplyBuilder extends Function<KeyResult, Reply> {}
 
+    /** The test results that select a branch, and the builder of that branch's reply. */
     private record Outcome(Guard guard, ReplyBuilder replyBuilder) {}
 
     private final PlanContext context;
@@ -41,18 +42,18 @@ final class Plan {
     /**
      * Explores all branches.
      *
-     * @param walk evaluates one branch, and returns its result as one of the {@link LuaValues}
+     * @param evaluator evaluates one branch, and returns its result as one of the {@link LuaValues}
      * @throws Refusal if a branch would fail or is unsupported
      */
-    Plan(KeyNames names, Function<Branch, Object> walk) {
+    Plan(KeyNames names, Function<Branch, Object> evaluator) {
         context = new PlanContext(names);
         Map<Change, Set<Guard>> changes = new LinkedHashMap<>();
         Deque<Guard> unexplored = new ArrayDeque<>(List.of(Guard.ALWAYS));
         while (!unexplored.isEmpty()) {
             Branch branch = new Branch(context, unexplored.pop());
-            context.spend(1);
+            context.spendSteps(1);
             replyElements = 0;
-            ReplyBuilder replyBuilder = replyBuilder(branch, walk.apply(branch), 0);
+            ReplyBuilder replyBuilder = replyBuilder(branch, evaluator.apply(branch), 0);
             outcomes.add(new Outcome(branch.assumptions(), replyBuilder));
             unexplored.addAll(branch.alternatives());
             for (Change change : branch.changes()) {
@@ -62,7 +63,7 @@ final class Plan {
             }
         }
         List<Step> steps = new ArrayList<>();
-        changes.forEach((change, all) -> all.forEach(guard -> steps.add(new Step(guard, change))));
+        changes.forEach((change, guards) -> guards.forEach(guard -> steps.add(new Step(guard, change))));
         if (steps.size() > KeyTransaction.MAX_STEPS) {
             throw new UnsupportedScript("has too many conditions");
         }
@@ -93,7 +94,7 @@ final class Plan {
 
     /** Converts a result to a reply, following Redis's rules for script results. */
     private ReplyBuilder replyBuilder(Branch branch, Object value, int depth) {
-        if (value instanceof LuaValues.Stored stored) {
+        if (value instanceof LuaValues.StoredValue stored) {
             int key = stored.key();
             if (!branch.existed(key)) {
                 return result -> Reply.NIL;
@@ -115,10 +116,10 @@ final class Plan {
             if (depth == MAX_REPLY_DEPTH || replyElements > MAX_REPLY_ELEMENTS) {
                 throw new UnsupportedScript("returns too large a table");
             }
-            context.spend(table.length());
-            List<ReplyBuilder> all = new ArrayList<>();
-            table.elements().forEach(element -> all.add(replyBuilder(branch, element, depth + 1)));
-            return result -> new Reply.Array(all.stream().map(each -> each.apply(result)).toList());
+            context.spendSteps(table.length());
+            List<ReplyBuilder> builders = new ArrayList<>();
+            table.elements().forEach(element -> builders.add(replyBuilder(branch, element, depth + 1)));
+            return result -> new Reply.Array(builders.stream().map(each -> each.apply(result)).toList());
         }
         Reply constant = constant(value);
         return result -> constant;
@@ -133,7 +134,7 @@ final class Plan {
             return reply;
         } else if (value instanceof Double number) {
             return new Reply.Int(
-                    LuaValues.whole(number < 0 ? Math.ceil(number) : Math.floor(number)));
+                    LuaValues.wholeNumber(number < 0 ? Math.ceil(number) : Math.floor(number)));
         } else if (value instanceof String text) {
             return new Reply.Bulk(text);
         } else if (value instanceof LuaValues.Status status) {

@@ -12,8 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The state shared by all branches of a {@link Plan}: its keys, its tests and the remaining step
- * budget.
+ * The state shared by all branches of a {@link Plan}: the keys, the tests on those keys, and the remaining budget of evaluation steps.
  */
 final class PlanContext {
     static final int MAX_STEPS = 100_000;
@@ -39,7 +38,7 @@ final class PlanContext {
         return tests;
     }
 
-    void spend(int steps) {
+    void spendSteps(int steps) {
         stepsLeft -= steps;
         if (stepsLeft < 0) {
             throw new UnsupportedScript("has too many loops or branches");
@@ -76,30 +75,30 @@ final class PlanContext {
      * Returns the result that a test must have under these assumptions, or null if it is undecided.
      */
     @Nullable Boolean impliedResult(Test test, Guard assumptions) {
-        for (int at = 0; at < tests.size(); at++) {
-            Test other = tests.get(at);
+        for (int i = 0; i < tests.size(); i++) {
+            Test other = tests.get(i);
             if (other.key() != test.key()) {
                 continue;
             }
-            if (isSet(assumptions.ifTrue(), at)
+            if (isSet(assumptions.ifTrue(), i)
                     && (implies(other, test) || excludes(other, test))) {
                 return implies(other, test);
             }
-            if (isSet(assumptions.ifFalse(), at) && implies(test, other)) {
+            if (isSet(assumptions.ifFalse(), i) && implies(test, other)) {
                 return false;
             }
         }
         return null;
     }
 
-    /** Whether these assumptions say that a name is free, or which value or version it has. */
+    /** Whether the assumptions establish that the key is free, or match its value or version. */
     boolean identifiesHolder(int key, Guard assumptions) {
-        for (int at = 0; at < tests.size(); at++) {
-            Test test = tests.get(at);
+        for (int i = 0; i < tests.size(); i++) {
+            Test test = tests.get(i);
             boolean isIdentified =
                     test.check() == Check.EXISTS
-                            ? isSet(assumptions.ifFalse(), at)
-                            : isSet(assumptions.ifTrue(), at)
+                            ? isSet(assumptions.ifFalse(), i)
+                            : isSet(assumptions.ifTrue(), i)
                                     && (isValueTest(test) || test.check() == Check.VERSION_IS);
             if (test.key() == key && isIdentified) {
                 return true;
@@ -116,6 +115,7 @@ final class PlanContext {
         return test.check() == Check.VALUE_IS || test.check() == Check.VALUE_STARTS_WITH;
     }
 
+    /** Whether {@code test} must pass if {@code premise} passes on the same key. */
     private static boolean implies(Test premise, Test test) {
         return switch (test.check()) {
             case EXISTS -> true;
@@ -128,6 +128,7 @@ final class PlanContext {
         };
     }
 
+    /** Whether {@code test} must fail if {@code premise} passes on the same key. */
     private static boolean excludes(Test premise, Test test) {
         return premise.check() == Check.VALUE_IS && isValueTest(test) && !implies(premise, test);
     }

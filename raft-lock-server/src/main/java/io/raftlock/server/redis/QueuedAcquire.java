@@ -25,12 +25,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One {@code RAFTLOCK.ACQUIRE key value ttl wait} command. It first tries without waiting, which
- * also validates the expiry. If the lock is held, it queues in the caller's session on this node,
- * and converts the resulting hold into a key.
+ * One {@code RAFTLOCK.ACQUIRE key value ttl wait} command. The command first tries to create the key without waiting, which also validates the expiry. If the lock is held, the command joins the lock's queue, using the session that this node keeps for the caller. Once granted, the hold is converted into a Redis key.
  */
 final class QueuedAcquire {
     private static final long MAX_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
+    /** Requires that a transaction's first test, whether the key exists, is false. */
     private static final Guard IF_FREE = new Guard(0, 1);
 
     private final Upstreams upstreams;
@@ -42,7 +41,7 @@ final class QueuedAcquire {
     /** Completes with whether the lock was granted. */
     private final CompletableFuture<Boolean> waitResult = new CompletableFuture<>();
 
-    /** The acquire in the queue; null until it is sent. */
+    /** The request that joins the lock's queue, or null until it is sent. */
     private Request.@Nullable Acquire sentAcquire;
 
     /**
@@ -79,7 +78,7 @@ final class QueuedAcquire {
         Upstream upstream = upstreams.of(caller);
         Future<?> timeout = upstreams.schedule(this::abandon, waitMillis);
         List<Test> existenceTest = List.of(new Test(0, Check.EXISTS, NO_VALUE, 0));
-        return makeKey(upstream, existenceTest, IF_FREE, Action.TAKE)
+        return createKey(upstream, existenceTest, IF_FREE, Action.TAKE)
                 .thenCompose(
                         reply -> {
                             onAccepted.run();
@@ -103,7 +102,7 @@ final class QueuedAcquire {
                 .thenCompose(
                         isGranted ->
                                 isGranted
-                                        ? makeKey(upstream, List.of(), Guard.ALWAYS, Action.ADOPT)
+                                        ? createKey(upstream, List.of(), Guard.ALWAYS, Action.ADOPT)
                                         : CompletableFuture.completedFuture(Reply.NIL))
                 .whenComplete(
                         (reply, failure) -> {
@@ -118,7 +117,7 @@ final class QueuedAcquire {
     private Request.Numbered acquire(
             Upstream upstream, SessionId session, long number, long answeredUpTo) {
         upstream.watch(number, waitResult);
-        // Each wait uses a distinct owner id.
+        // The request number doubles as the owner id, so each wait has a distinct owner.
         sentAcquire =
                 new Request.Acquire(
                         session,
@@ -129,7 +128,7 @@ final class QueuedAcquire {
         return sentAcquire;
     }
 
-    private CompletableFuture<Reply> makeKey(
+    private CompletableFuture<Reply> createKey(
             Upstream upstream, List<Test> tests, Guard guard, Action action) {
         Step step = new Step(guard, new Change(0, action, value, ttlMillis));
         long sentNanos = upstreams.nanoTime();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies the connections from one host that use the same credentials. They share a session.
  *
- * @param login null before AUTH
+ * @param login the credentials, or null before AUTH
  */
 record RedisCaller(String host, @Nullable Login login) implements GatewayCaller {
     @Override
@@ -17,7 +17,7 @@ record RedisCaller(String host, @Nullable Login login) implements GatewayCaller 
     }
 
     /**
-     * Returns no name. Client certificates are ignored, because a follower could not forward them.
+     * Returns an empty string. Client certificates are ignored, because a follower could not forward them.
      */
     @Override
     public String certificateName() {

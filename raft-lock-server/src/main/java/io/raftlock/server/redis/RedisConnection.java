@@ -34,25 +34,22 @@ import java.util.concurrent.TimeUnit;
  * on its keys have completed.
  */
 final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Command> {
-    static final ConnectionLog CLOSED = new ConnectionLog("Redis port");
+    static final ConnectionLog CLOSE_LOG = new ConnectionLog("Redis port");
 
     /** How many of the oldest unanswered commands are eligible to start. */
-    private static final int WINDOW = 128;
+    private static final int PIPELINE_WINDOW = 128;
 
     /** The time slice after which the thread yields to other connections. */
     private static final long TIME_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /**
-     * The number of consecutive refused commands above which reading pauses until they are
-     * answered.
-     */
-    private static final int MAX_REFUSED = 4_096;
+    /** How many commands in a row may overflow the backlog before reading pauses. Reading resumes once all commands have been answered. */
+    private static final int MAX_CONSECUTIVE_REFUSALS = 4_096;
 
     private static final String TOO_LARGE =
             "a command may have at most %d bytes and %d words: raft-lock keeps locks and is not a cache"
                     .formatted(RespDecoder.MAX_COMMAND_BYTES, RespDecoder.MAX_WORDS);
 
-    /** A command, or a run of consecutive commands that did not fit in the backlog. */
+    /** A position in the order of replies. It holds one command. If {@code command} is null, it stands instead for {@code count} consecutive commands that did not fit in the backlog, or for the end of the connection. */
     private static final class Slot {
         final RespDecoder.@Nullable Command command;
         final int size;
@@ -65,7 +62,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
          * The temporary refusal that an earlier command received while this one was queued, or
          * null.
          */
-        @Nullable Refusal outage;
+        @Nullable Refusal earlierRefusal;
 
         /** Whether the connection ends here, after the reply if there is one. */
         boolean isLast;
@@ -80,14 +77,14 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private final Commands commands;
     private final Backlog.Share backlog;
     private final RedisMetrics metrics;
-    private final ArrayDeque<Slot> unanswered = new ArrayDeque<>();
-    private final Queue<Slot> unstarted = new ArrayDeque<>();
+    private final ArrayDeque<Slot> unansweredSlots = new ArrayDeque<>();
+    private final Queue<Slot> unstartedSlots = new ArrayDeque<>();
     private final Set<LockName> keysInUse = new HashSet<>();
-    private final CompletableFuture<Void> allWritten = new CompletableFuture<>();
+    private final CompletableFuture<Void> allRepliesWritten = new CompletableFuture<>();
     private boolean isExclusiveTaskRunning;
     private boolean isEnding;
     private boolean isAdvancing;
-    private boolean mustAdvance;
+    private boolean needsAnotherPass;
     private boolean hasYielded;
 
     /** Whether a MULTI has been read without its EXEC or DISCARD. */
@@ -115,29 +112,29 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                     name.equals("MULTI")
                             || (isReadingMulti && !name.equals("EXEC") && !name.equals("DISCARD"));
             Slot slot = new Slot(command, size);
-            unanswered.add(slot);
-            unstarted.add(slot);
+            unansweredSlots.add(slot);
+            unstartedSlots.add(slot);
             return;
         }
         if (backlogError instanceof Reply.Failure full && full.line().startsWith(Refusal.POLICY)) {
             metrics.refusedByPolicy(commands.host(), new Refusal(full.line()));
         }
         if (isReadingMulti || Multi.changesContext(name)) {
-            // If only this command were refused, later ones would run unguarded, as a partial
+            // If only this command were refused, later ones would run without a WATCH, as a partial
             // transaction, or in the wrong database.
             end(backlogError);
             return;
         }
-        Slot last = unanswered.peekLast();
+        Slot last = unansweredSlots.peekLast();
         if (last != null && last.command == null) {
             last.count++;
-            if (last.count > MAX_REFUSED) {
+            if (last.count > MAX_CONSECUTIVE_REFUSALS) {
                 channel.config().setAutoRead(false);
             }
         } else {
             Slot refusedSlot = new Slot(null, 0);
             refusedSlot.reply = backlogError;
-            unanswered.add(refusedSlot);
+            unansweredSlots.add(refusedSlot);
         }
     }
 
@@ -164,7 +161,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     /** Notifies a subscribed connection if the master has changed. */
     void publishSwitch(HostPort master) {
         Reply switchMessage =
-                isEnding || !unanswered.isEmpty() ? null : commands.switchMessage(master);
+                isEnding || !unansweredSlots.isEmpty() ? null : commands.switchMessage(master);
         if (switchMessage != null) {
             ByteBuf out = channel.alloc().ioBuffer();
             switchMessage.write(out, commands.version());
@@ -186,9 +183,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private void inputEnded() {
         commands.abandonWaits();
         end(null);
-        // Close once the replies are written. A lingering close would keep a short-lived connection
-        // counting against the connection limit.
-        CompletableFuture<Void> unused = allWritten.thenRun(() -> Sockets.close(channel));
+        // Close as soon as the replies are written. With a LingeringClose, a short-lived connection
+        // would go on counting against the connection limit.
+        CompletableFuture<Void> unused = allRepliesWritten.thenRun(() -> Sockets.close(channel));
     }
 
     private void end(@Nullable Reply last) {
@@ -197,7 +194,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             Slot slot = new Slot(null, 0);
             slot.reply = last;
             slot.isLast = true;
-            unanswered.add(slot);
+            unansweredSlots.add(slot);
         }
         advance();
     }
@@ -207,16 +204,16 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
      * this method, so the recursion is turned into a loop.
      */
     private void advance() {
-        mustAdvance = true;
+        needsAnotherPass = true;
         if (isAdvancing) {
             return;
         }
         isAdvancing = true;
         long sliceEndNanos = System.nanoTime() + TIME_SLICE_NANOS;
         try {
-            while (mustAdvance) {
-                mustAdvance = false;
-                startReady(sliceEndNanos);
+            while (needsAnotherPass) {
+                needsAnotherPass = false;
+                startReadyCommands(sliceEndNanos);
                 writeReplies();
             }
         } finally {
@@ -228,16 +225,16 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
      * Starts the commands that are ready. Starts none while the client is not reading, because a
      * reply can be larger than its command.
      */
-    private void startReady(long sliceEndNanos) {
+    private void startReadyCommands(long sliceEndNanos) {
         boolean isBlocked = channel.isActive() && !channel.isWritable();
-        if (unstarted.isEmpty() || isExclusiveTaskRunning || hasYielded || isBlocked) {
+        if (unstartedSlots.isEmpty() || isExclusiveTaskRunning || hasYielded || isBlocked) {
             return;
         }
-        Slot first = unanswered.peek();
+        Slot first = unansweredSlots.peek();
         int room =
                 Math.max(
-                        first == unstarted.peek() ? 1 : 0,
-                        WINDOW - (unanswered.size() - unstarted.size()));
+                        first == unstartedSlots.peek() ? 1 : 0,
+                        PIPELINE_WINDOW - (unansweredSlots.size() - unstartedSlots.size()));
         Set<LockName> blockedKeys = new HashSet<>(keysInUse);
         for (Slot next : firstUnstarted(room)) {
             if (next.task == null && System.nanoTime() - sliceEndNanos > 0) {
@@ -249,14 +246,14 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             Task task = next.task == null ? parse(next) : next.task;
             next.task = task;
             boolean isReady =
-                    task.runsAlone()
+                    task.isExclusive()
                             ? next == first
                             : Collections.disjoint(blockedKeys, task.keys());
             blockedKeys.addAll(task.keys());
-            if (isReady && unstarted.remove(next)) {
+            if (isReady && unstartedSlots.remove(next)) {
                 start(next, task);
             }
-            if (task.runsAlone()) {
+            if (task.isExclusive()) {
                 return;
             }
         }
@@ -268,7 +265,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
      */
     private List<Slot> firstUnstarted(int limit) {
         List<Slot> first = new ArrayList<>();
-        for (Iterator<Slot> slots = unstarted.iterator();
+        for (Iterator<Slot> slots = unstartedSlots.iterator();
                 slots.hasNext() && first.size() < limit; ) {
             first.add(slots.next());
         }
@@ -293,14 +290,14 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     }
 
     private void start(Slot slot, Task task) {
-        isExclusiveTaskRunning = task.runsAlone();
+        isExclusiveTaskRunning = task.isExclusive();
         keysInUse.addAll(task.keys());
         CompletableFuture<Reply> unused =
                 CompletableFuture.completedFuture(task)
                         .thenCompose(
                                 started ->
-                                        slot.outage != null && task.needsLeader()
-                                                ? CompletableFuture.failedFuture(slot.outage)
+                                        slot.earlierRefusal != null && task.needsLeader()
+                                                ? CompletableFuture.failedFuture(slot.earlierRefusal)
                                                 : started.work().get())
                         .whenComplete((reply, failure) -> onCompleted(slot, task, reply, failure));
     }
@@ -308,21 +305,21 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private void onCompleted(
             Slot slot, Task task, @Nullable Reply reply, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        isExclusiveTaskRunning &= !task.runsAlone();
+        isExclusiveTaskRunning &= !task.isExclusive();
         task.keys().forEach(keysInUse::remove);
         slot.isRefused = cause instanceof Refusal;
         slot.reply = cause instanceof Refusal refusal ? task.refusalReply().apply(refusal) : reply;
-        if (cause instanceof Refusal refusal && refusal.isTemporary() && slot.outage == null) {
+        if (cause instanceof Refusal refusal && refusal.isTemporary() && slot.earlierRefusal == null) {
             // Fail the queued commands too. Otherwise each would wait for its own timeout, and run
             // long after its sender gave up.
-            unstarted.forEach(waiting -> waiting.outage = refusal);
+            unstartedSlots.forEach(waiting -> waiting.earlierRefusal = refusal);
         }
         if (cause instanceof Refusal refusal && refusal.isByPolicy()) {
             metrics.refusedByPolicy(commands.host(), refusal);
         }
         if (slot.reply == null && !(cause instanceof HangUp)) {
             metrics.unknown.incrementAndGet();
-            CLOSED.note(
+            CLOSE_LOG.note(
                     channel,
                     cause instanceof UnknownOutcome
                             ? String.valueOf(cause.getMessage())
@@ -331,42 +328,42 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         if (slot.reply == null || commands.hasQuit()) {
             slot.isLast = true;
             isEnding = true;
-            // An unstarted command may precede this one. It will get no reply, so unless it is
-            // marked as last, it would block the close forever.
-            unstarted.forEach(dropped -> dropped.isLast = true);
-            unstarted.clear();
+            // An unstarted command may precede this one, and will now never get a reply. Mark such
+            // commands as last, or writeReplies would wait for them forever.
+            unstartedSlots.forEach(dropped -> dropped.isLast = true);
+            unstartedSlots.clear();
         }
         advance();
     }
 
     private void writeReplies() {
-        Slot next = unanswered.peek();
+        Slot next = unansweredSlots.peek();
         if (next == null || (next.reply == null && !next.isLast)) {
             return;
         }
         ByteBuf out = channel.alloc().ioBuffer();
         boolean isLast = false;
         while (!isLast && next != null && (next.reply != null || next.isLast)) {
-            unanswered.remove();
+            unansweredSlots.remove();
             backlog.remove(next.size);
             isLast = next.isLast;
             write(next, out);
-            next = unanswered.peek();
+            next = unansweredSlots.peek();
         }
         ChannelFuture written = channel.writeAndFlush(out);
         if (isLast) {
             discardRemaining();
-            ChannelFuture unused = written.addListener(done -> linger());
+            ChannelFuture unused = written.addListener(done -> beginLingeringClose());
         } else {
-            if (!channel.config().isAutoRead() && channel.isWritable() && unanswered.isEmpty()) {
+            if (!channel.config().isAutoRead() && channel.isWritable() && unansweredSlots.isEmpty()) {
                 channel.config().setAutoRead(true);
             }
-            mustAdvance = true;
+            needsAnotherPass = true;
         }
     }
 
-    private void linger() {
-        allWritten.complete(null);
+    private void beginLingeringClose() {
+        allRepliesWritten.complete(null);
         LingeringClose.begin(channel);
     }
 
@@ -383,21 +380,21 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     /** Discards the remaining commands. Those that have not started never run. */
     private void discardRemaining() {
         isEnding = true;
-        unstarted.clear();
-        unanswered.forEach(slot -> backlog.remove(slot.size));
-        unanswered.clear();
+        unstartedSlots.clear();
+        unansweredSlots.forEach(slot -> backlog.remove(slot.size));
+        unansweredSlots.clear();
         commands.abandonWaits();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof CorruptedFrameException) {
-            CLOSED.note(channel, String.valueOf(cause.getMessage()));
+            CLOSE_LOG.note(channel, String.valueOf(cause.getMessage()));
             endWith("ERR Protocol error: " + cause.getMessage());
         } else if (cause instanceof IOException) {
             Sockets.close(channel);
         } else {
-            CLOSED.close(channel, cause.toString());
+            CLOSE_LOG.close(channel, cause.toString());
         }
     }
 }

@@ -36,7 +36,7 @@ public final class RedisListener implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 4_096;
     private static final int ACCEPT_BACKLOG = 1_024;
     private static final long SESSION_TTL_MILLIS = 10_000;
-    private static final long STOP_MILLIS = 1_000;
+    private static final long STOP_TIMEOUT_MILLIS = 1_000;
 
     /** The error for too many connections, in Redis's exact wording, which libraries recognise. */
     private static final String MAX_CLIENTS_ERROR = "-ERR max number of clients reached\r\n";
@@ -48,7 +48,7 @@ public final class RedisListener implements AutoCloseable {
     private final Connector connector;
     private final Commands.Shared shared;
     private final OpenConnections openConnections;
-    private long lastId;
+    private long lastConnectionId;
 
     /**
      * Creates the listener.
@@ -62,7 +62,7 @@ public final class RedisListener implements AutoCloseable {
         limit =
                 new ConnectionLimit(
                         Math.min(MAX_CONNECTIONS, maxConnections),
-                        RedisConnection.CLOSED,
+                        RedisConnection.CLOSE_LOG,
                         FileDescriptors.Use.GATEWAY::admit);
         EventLoop loop = loops.next();
         connector = new Connector(loop, node, tls == null ? null : tls.anonymousLinks());
@@ -70,7 +70,8 @@ public final class RedisListener implements AutoCloseable {
                 Math.max(
                         config.session().min().toMillis(),
                         Math.min(config.session().max().toMillis(), SESSION_TTL_MILLIS));
-        // Limit the links so that all members together leave the leader room for other clients.
+        // Limit this node's connections to the leader, so that the gateways of all members together
+        // leave room for the leader's other clients.
         int maxLinks = Math.max(1, maxConnections / (ProtocolLimits.MAX_MEMBERS + 1));
         Upstreams upstreams =
                 new Upstreams(new LeaderSession.Route(node, connector, ttlMillis), maxLinks);
@@ -126,11 +127,11 @@ public final class RedisListener implements AutoCloseable {
                                 Unpooled.copiedBuffer(
                                         MAX_CLIENTS_ERROR, StandardCharsets.US_ASCII));
             }
-            RedisConnection.CLOSED.close(channel, "all connections are in use");
+            RedisConnection.CLOSE_LOG.close(channel, "all connections are in use");
             return;
         }
         String host = ((InetSocketAddress) channel.remoteAddress()).getHostString();
-        Commands commands = new Commands(shared, ++lastId, host, eventsOf(channel));
+        Commands commands = new Commands(shared, ++lastConnectionId, host, eventsOf(channel));
         RedisConnection connection =
                 new RedisConnection(channel, commands, backlog.new Share(), shared.metrics());
         openConnections.add(connection);
@@ -145,20 +146,21 @@ public final class RedisListener implements AutoCloseable {
                                                 connection.endWith(
                                                         "ERR this port requires TLS: connect with rediss://")),
                         new RespDecoder(),
-                        new Backpressure(RedisConnection.CLOSED),
+                        new Backpressure(RedisConnection.CLOSE_LOG),
                         connection);
     }
 
+    /** Returns callbacks that protect authenticated or subscribed connections from eviction. */
     private Commands.Events eventsOf(Channel channel) {
         return new Commands.Events() {
             @Override
-            public void identified() {
+            public void onAuthenticated() {
                 limit.trust(channel);
             }
 
             @Override
-            public void subscribed() {
-                if (openConnections.subscribed(channel.pipeline().get(RedisConnection.class))) {
+            public void onSubscribed() {
+                if (openConnections.addSubscriber(channel.pipeline().get(RedisConnection.class))) {
                     limit.trust(channel);
                 }
             }
@@ -173,7 +175,7 @@ public final class RedisListener implements AutoCloseable {
     public void drainAndClose() {
         CompletableFuture<Void> drained = new CompletableFuture<>();
         loops.execute(() -> shared.upstreams().drain(drained));
-        drained.completeOnTimeout(null, STOP_MILLIS, TimeUnit.MILLISECONDS).join();
+        drained.completeOnTimeout(null, STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
         close();
     }
 
@@ -181,8 +183,8 @@ public final class RedisListener implements AutoCloseable {
     @Override
     public void close() {
         if (!loops.isShuttingDown()) {
-            loops.submit(shared.upstreams()::close).awaitUninterruptibly(STOP_MILLIS);
+            loops.submit(shared.upstreams()::close).awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
         }
-        Sockets.stop(loops).awaitUninterruptibly(STOP_MILLIS);
+        Sockets.stop(loops).awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
     }
 }

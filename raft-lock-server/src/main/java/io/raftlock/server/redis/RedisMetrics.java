@@ -19,8 +19,9 @@ import java.util.function.IntSupplier;
 final class RedisMetrics implements MeterBinder {
     private static final Logger LOG = LoggerFactory.getLogger(RedisMetrics.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final int MAX_WARNINGS = 10;
+    private static final int MAX_WARNINGS_PER_INTERVAL = 10;
 
+    // The number of commands with each outcome.
     final AtomicLong done = new AtomicLong();
     final AtomicLong refused = new AtomicLong();
     final AtomicLong unknown = new AtomicLong();
@@ -39,7 +40,7 @@ final class RedisMetrics implements MeterBinder {
     }
 
     /**
-     * Counts and logs a policy refusal. It is logged because libraries often swallow the error, and
+     * Counts and logs the refusal of a command that Redis would have accepted. The refusal is logged because libraries often swallow the error, and
      * silently skip a job or leave a lock held until it expires. Each kind of reason is logged once
      * a minute.
      */
@@ -54,8 +55,8 @@ final class RedisMetrics implements MeterBinder {
             loggedReasons.clear();
         }
         String reason = String.valueOf(refusal.getMessage()).substring(Refusal.POLICY.length());
-        if (loggedReasons.size() < MAX_WARNINGS
-                && loggedReasons.add(Words.shown(reason).replaceAll("[0-9].*", ""))) {
+        if (loggedReasons.size() < MAX_WARNINGS_PER_INTERVAL
+                && loggedReasons.add(Words.excerpt(reason).replaceAll("[0-9].*", ""))) {
             LOG.warn(
                     "Redis port: refused a {} of {}: {}",
                     refusal instanceof UnsupportedScript ? "script" : "command",

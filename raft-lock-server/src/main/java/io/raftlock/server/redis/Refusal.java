@@ -2,10 +2,7 @@ package io.raftlock.server.redis;
 
 /** Signals that a command was refused and had no effect. The message is the error reply. */
 class Refusal extends RuntimeException {
-    /**
-     * The error code for commands that Redis would have accepted. Some clients, such as phpredis,
-     * return {@code ERR} as false, which is also their result for a lock that is held.
-     */
+    /** The error code for refusing a command that Redis would have accepted. It is not {@code ERR}, because clients such as phpredis turn that code into false, which their callers cannot tell from "the lock is held". */
     static final String POLICY = "REFUSED ";
 
     private static final long serialVersionUID = 1;
@@ -24,11 +21,11 @@ class Refusal extends RuntimeException {
         return new Refusal(POLICY + why);
     }
 
-    /** Returns the refusal for an unsupported command. Client handshakes match its first words. */
+    /** Returns the refusal for an unsupported command. Clients look for the words "ERR unknown command" during their handshake. */
     static Refusal notALockCommand(String command) {
         return new Refusal(
                 "ERR unknown command '%s': raft-lock serves locks and is not a cache; docs/redis.md lists its commands"
-                        .formatted(Words.shown(command)));
+                        .formatted(Words.excerpt(command)));
     }
 
     boolean isByPolicy() {

@@ -5,12 +5,12 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** A reply in RESP. */
+/** A reply in RESP, the Redis wire protocol. */
 sealed interface Reply {
     Reply OK = new Status("OK");
     Reply NIL = new Nil();
 
-    /** The reply to a transaction whose watched keys have changed. */
+    /** RESP's null array, which is the reply to a transaction whose watched keys have changed. */
     Reply NO_ARRAY = new NoArray();
 
     /** Appends the reply in version 2 or 3 of the protocol. */

@@ -12,8 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads commands: arrays of bulk strings, or lines of words as people and health checks type them.
- * It never holds more than one command of the allowed size. A larger one is skipped as it arrives,
+ * Decodes Redis commands: RESP arrays of bulk strings, or the plain lines (inline commands) that people and health checks send. The decoder buffers at most one command, of limited size. An oversized command is skipped as it arrives,
  * so that its sender gets an error and keeps its connection.
  */
 final class RespDecoder extends ByteToMessageDecoder {
@@ -27,7 +26,7 @@ final class RespDecoder extends ByteToMessageDecoder {
     /**
      * A decoded command.
      *
-     * @param words the command's name and arguments; empty if it was too large
+     * @param words the command's name and arguments; empty if the command was too large
      * @param bytes the total size of its words
      */
     record Command(List<String> words, int bytes) {}
@@ -40,11 +39,11 @@ final class RespDecoder extends ByteToMessageDecoder {
 
     private long commandBytes;
     private boolean isSkipping;
-    private boolean isBroken;
+    private boolean hasProtocolError;
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        if (isBroken) {
+        if (hasProtocolError) {
             in.skipBytes(in.readableBytes());
         } else if (wordsLeft == 0 && in.getByte(in.readerIndex()) == 0) {
             // A Java client's frame starts with a zero byte. Waiting for a line terminator would
@@ -142,7 +141,7 @@ final class RespDecoder extends ByteToMessageDecoder {
     }
 
     private CorruptedFrameException protocolError(String why) {
-        isBroken = true;
+        hasProtocolError = true;
         return new CorruptedFrameException(why);
     }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The parsed scripts of this node by their SHA-1. EVAL scripts have a separate table, so that a
+ * This node's cache of parsed scripts, keyed by SHA-1. EVAL scripts have a separate table, so that a
  * client that builds a script for each call does not evict the scripts that others added with
  * SCRIPT LOAD.
  */
@@ -23,12 +23,12 @@ final class Scripts {
     private final Map<String, Lua.Block> loadedScripts = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<String, Lua.Block> evalScripts = new LinkedHashMap<>(16, 0.75f, true);
 
-    static boolean isCall(String upperCase) {
-        return upperCase.equals("EVAL") || upperCase.equals("EVALSHA");
+    static boolean isEvalCommand(String upperCaseName) {
+        return upperCaseName.equals("EVAL") || upperCaseName.equals("EVALSHA");
     }
 
     /** Returns a function that evaluates an EVAL or EVALSHA command in a branch. */
-    Function<Branch, Object> walk(List<String> words) {
+    Function<Branch, Object> evaluator(List<String> words) {
         Words.requireCount(words, 3, Integer.MAX_VALUE);
         long keyCount = Words.integer(words.get(2));
         if (keyCount < 0) {
@@ -48,8 +48,8 @@ final class Scripts {
         return branch -> new LuaWalk(branch, keys, arguments).resultOf(syntaxTree);
     }
 
-    /** Answers SCRIPT. */
-    Reply manage(List<String> words) {
+    /** Handles SCRIPT LOAD and SCRIPT EXISTS. */
+    Reply handleScriptCommand(List<String> words) {
         Words.requireCount(words, 2, Integer.MAX_VALUE);
         switch (Words.upper(words.get(1))) {
             case "LOAD" -> {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Handles one connection's Sentinel commands, with which a client discovers and tracks the {@link
- * Master}. They need no authentication, since clients have separate credentials for Sentinels.
+ * Master}. These commands need no authentication, since clients have separate credentials for Sentinels.
  */
 final class Sentinel {
     private static final String SWITCH_MASTER = "+switch-master";
@@ -22,7 +22,7 @@ final class Sentinel {
     private static final int MAX_CHANNEL_BYTES = 64;
 
     /**
-     * What all connections share.
+     * The cluster as it is presented to Sentinel clients. Shared by all connections.
      *
      * @param name the master's name, with one character per byte
      */
@@ -62,7 +62,7 @@ final class Sentinel {
             default ->
                     throw new Refusal(
                             "ERR unknown subcommand '%s': SENTINEL only names the master here"
-                                    .formatted(Words.shown(subcommand)));
+                                    .formatted(Words.excerpt(subcommand)));
         };
     }
 
@@ -71,12 +71,12 @@ final class Sentinel {
         if (!words.get(2).equals(service.name())) {
             throw Refusal.byPolicy(
                     "there is no master named '%s': use the name of the cluster, '%s'"
-                            .formatted(Words.shown(words.get(2)), Words.shown(service.name())));
+                            .formatted(Words.excerpt(words.get(2)), Words.excerpt(service.name())));
         }
     }
 
     private Task withMaster(Function<HostPort, Reply> reply) {
-        return Task.alone(
+        return Task.exclusive(
                 () ->
                         service.master()
                                 .await()
@@ -105,7 +105,7 @@ final class Sentinel {
                         > MAX_CHANNELS) {
             throw Refusal.notALockCommand(words.get(0));
         }
-        return Task.alone(
+        return Task.exclusive(
                 () -> {
                     List<Reply> confirmations = new ArrayList<>();
                     for (String channel : channelsToAdd) {
@@ -142,8 +142,7 @@ final class Sentinel {
     }
 
     /**
-     * Returns the message to publish if the master has changed, or null. A change between a query
-     * and the subscription that follows it counts too.
+     * Returns the message to publish if the master has changed, or null. This includes a change after the client asked for the master but before it subscribed.
      */
     @Nullable Reply switchMessage(HostPort master) {
         HostPort oldMaster = lastReportedMaster;

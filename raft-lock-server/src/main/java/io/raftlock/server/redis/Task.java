@@ -10,26 +10,26 @@ import java.util.function.Supplier;
 /**
  * A parsed command that has not started.
  *
- * @param keys the keys that it uses; it waits for its connection's earlier commands on any of them
- * @param runsAlone whether it waits for all earlier commands and blocks all later ones
+ * @param keys the keys that the command uses. Earlier commands of the same connection that use any of these keys must complete first
+ * @param isExclusive whether the command waits for all earlier commands and blocks all later ones
  * @param work runs the command, and may throw a {@link Refusal}
  * @param refusalReply converts a refusal to a reply
  */
 record Task(
         List<LockName> keys,
-        boolean runsAlone,
+        boolean isExclusive,
         Supplier<CompletableFuture<Reply>> work,
         Function<Refusal, Reply> refusalReply) {
-    Task(List<LockName> keys, boolean runsAlone, Supplier<CompletableFuture<Reply>> work) {
-        this(keys, runsAlone, work, Refusal::reply);
+    Task(List<LockName> keys, boolean isExclusive, Supplier<CompletableFuture<Reply>> work) {
+        this(keys, isExclusive, work, Refusal::reply);
     }
 
     Task withRefusalReply(Function<Refusal, Reply> other) {
-        return new Task(keys, runsAlone, work, other);
+        return new Task(keys, isExclusive, work, other);
     }
 
     boolean needsLeader() {
-        return runsAlone || !keys.isEmpty();
+        return isExclusive || !keys.isEmpty();
     }
 
     static Task done(Reply reply) {
@@ -40,7 +40,7 @@ record Task(
         return new Task(List.of(), false, () -> CompletableFuture.failedFuture(failure));
     }
 
-    static Task alone(Supplier<CompletableFuture<Reply>> work) {
+    static Task exclusive(Supplier<CompletableFuture<Reply>> work) {
         return new Task(List.of(), true, work);
     }
 }

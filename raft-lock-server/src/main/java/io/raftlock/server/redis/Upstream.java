@@ -40,12 +40,12 @@ final class Upstream implements LeaderSession.Owner {
      * Extra time for an attempt in flight, whose response may turn an unknown outcome into a known
      * one.
      */
-    private static final long LAST_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long IN_FLIGHT_EXTENSION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int MAX_OUTSTANDING_NUMBERS = ProtocolLimits.MAX_UNANSWERED_REQUESTS / 2;
     private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int KEEP_ALIVES_PER_TTL = 10;
 
     /** Builds a request once its number has been assigned. */
@@ -65,29 +65,30 @@ final class Upstream implements LeaderSession.Owner {
         CLEAN_UP
     }
 
+    /** One request and the state of its retries. */
     private final class Call {
         final Kind kind;
 
-        /** Null if the call only waits for the session to be attached. */
+        /** Builds the request. Null if the call only waits for the session to be attached. */
         final @Nullable RequestFactory factory;
 
         final long beganNanos = clockNanos.getAsLong();
         final CompletableFuture<Response> result = new CompletableFuture<>();
         long number;
-        long dueNanos = beganNanos;
+        long nextAttemptNanos = beganNanos;
         boolean isInFlight;
         boolean mayHaveTakenEffect;
         String problem = "";
 
         /** Whether the request turns a hold into a key, which fails after a forced release. */
-        boolean adoptsHold;
+        boolean convertsHoldToKey;
 
         Call(Kind kind, @Nullable RequestFactory factory) {
             this.kind = kind;
             this.factory = factory;
         }
 
-        boolean movesToNextSession() {
+        boolean canRetryInNextSession() {
             return kind == Kind.READ || (kind == Kind.WRITE && !mayHaveTakenEffect);
         }
     }
@@ -97,6 +98,7 @@ final class Upstream implements LeaderSession.Owner {
     private final InternalLimits limits;
     private final long keepAliveIntervalNanos;
     private final Set<Call> calls = new LinkedHashSet<>();
+    /** The numbers of the requests that still await a definite response. */
     private final TreeSet<Long> unanswered = new TreeSet<>();
 
     /**
@@ -132,15 +134,15 @@ final class Upstream implements LeaderSession.Owner {
         Call call =
                 new Call(
                         transaction.steps().isEmpty() ? Kind.READ : Kind.WRITE,
-                        (id, number, upTo) -> new Request.Transact(id, number, upTo, transaction));
+                        (id, number, answeredUpTo) -> new Request.Transact(id, number, answeredUpTo, transaction));
         for (KeyTransaction.Step step : transaction.steps()) {
-            call.adoptsHold |= step.change().action() == KeyTransaction.Action.ADOPT;
+            call.convertsHoldToKey |= step.change().action() == KeyTransaction.Action.ADOPT;
         }
         return start(call).thenApply(answer -> ((Response.Transacted) answer).result());
     }
 
     CompletableFuture<List<KeyVersion>> readVersions(List<LockName> names) {
-        return ask(Kind.READ, (id, number, upTo) -> new Request.ReadVersions(id, names))
+        return ask(Kind.READ, (id, number, answeredUpTo) -> new Request.ReadVersions(id, names))
                 .thenApply(answer -> ((Response.Versions) answer).versions());
     }
 
@@ -176,9 +178,9 @@ final class Upstream implements LeaderSession.Owner {
             CompletableFuture<Response> unused =
                     ask(
                                     Kind.CLEAN_UP,
-                                    (id, number, upTo) ->
+                                    (id, number, answeredUpTo) ->
                                             new Request.CancelAcquire(
-                                                    id, number, upTo, acquireNumber))
+                                                    id, number, answeredUpTo, acquireNumber))
                             .whenComplete(
                                     (answer, failure) -> {
                                         if (failure != null && session.hasId(sessionId)) {
@@ -193,7 +195,7 @@ final class Upstream implements LeaderSession.Owner {
         session.abandon();
     }
 
-    /** Fails all waits, whose owners then cancel them. */
+    /** Fails the futures of all queued acquires. Each {@link QueuedAcquire} then cancels itself. */
     void failWaits(Refusal why) {
         List.copyOf(waits.values()).forEach(wait -> wait.completeExceptionally(why));
     }
@@ -209,7 +211,7 @@ final class Upstream implements LeaderSession.Owner {
     boolean tick(long nowNanos) {
         if (!isIdle()) {
             lastUsedNanos = nowNanos;
-        } else if (!session.isOpen() || nowNanos - lastUsedNanos > IDLE_NANOS) {
+        } else if (!session.isOpen() || nowNanos - lastUsedNanos > IDLE_TIMEOUT_NANOS) {
             session.abandon();
             return false;
         }
@@ -218,11 +220,11 @@ final class Upstream implements LeaderSession.Owner {
             keepAlive();
         }
         for (Call call : List.copyOf(calls)) {
-            long limitNanos = TIMEOUT_NANOS + (call.isInFlight ? LAST_ATTEMPT_NANOS : 0);
+            long limitNanos = TIMEOUT_NANOS + (call.isInFlight ? IN_FLIGHT_EXTENSION_NANOS : 0);
             if (nowNanos - call.beganNanos > limitNanos && call.kind != Kind.CLEAN_UP) {
                 String why = call.problem.isEmpty() ? session.problem() : call.problem;
                 giveUp(call, new Refusal("TRYAGAIN " + why));
-            } else if (nowNanos - call.dueNanos >= 0) {
+            } else if (nowNanos - call.nextAttemptNanos >= 0) {
                 send(call);
             }
         }
@@ -281,8 +283,8 @@ final class Upstream implements LeaderSession.Owner {
     }
 
     /**
-     * Marks a first attempt, which the leader may answer without a log entry. A retry must go
-     * through the log, or it could find the key that an earlier attempt set and report it as held
+     * Marks a request that creates keys as a first attempt, if no earlier attempt can have taken effect. The leader may answer a first attempt without a log entry. A retry must go
+     * through the log, or it could find the key that an earlier attempt set and report that key as held
      * by someone else.
      */
     private Request markIfFirstAttempt(Call call, Request request) {
@@ -294,6 +296,7 @@ final class Upstream implements LeaderSession.Owner {
                 : request;
     }
 
+    /** Returns the highest request number up to which no request awaits a response. */
     private long answeredUpTo() {
         return unanswered.isEmpty() ? lastNumber : unanswered.first() - 1;
     }
@@ -317,7 +320,7 @@ final class Upstream implements LeaderSession.Owner {
     private void retry(Call call, String problem) {
         long nowNanos = clockNanos.getAsLong();
         call.problem = problem;
-        call.dueNanos = nowNanos + backoffNanos(nowNanos - call.beganNanos);
+        call.nextAttemptNanos = nowNanos + backoffNanos(nowNanos - call.beganNanos);
     }
 
     private void refused(Call call, Response.Refused refused) {
@@ -327,12 +330,12 @@ final class Upstream implements LeaderSession.Owner {
             session.abandon();
         } else if (refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
             giveUp(call, Refusal.byPolicy(refused.message()));
-        } else if (refused.code() == ErrorCode.NOT_HOLDER && call.adoptsHold) {
+        } else if (refused.code() == ErrorCode.NOT_HOLDER && call.convertsHoldToKey) {
             forget(call);
             call.result.completeExceptionally(
                     new Refusal("TRYAGAIN the lock was lost just after it was granted: try again"));
         } else {
-            // This is the result for the request number, so no other attempt has taken effect.
+            // All attempts share one request number and one result, so none has taken effect.
             forget(call);
             call.result.completeExceptionally(refusalOf(refused));
         }
@@ -372,7 +375,7 @@ final class Upstream implements LeaderSession.Owner {
         Refusal refusal = new Refusal("TRYAGAIN the session of this node has ended: try again");
         List<Call> failedCalls = new ArrayList<>();
         for (Call call : calls) {
-            if (!call.movesToNextSession()) {
+            if (!call.canRetryInNextSession()) {
                 failedCalls.add(call);
             }
             call.number = 0;

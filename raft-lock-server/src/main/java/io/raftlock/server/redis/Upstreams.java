@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-/** The {@link Upstream} of each caller, and the timer that drives them while there are any. */
+/** Keeps an {@link Upstream}, which sends requests to the leader, for each caller. While any upstream exists, a timer drives retries, timeouts and keep-alives. */
 final class Upstreams {
     private static final long TICK_MILLIS = 20;
 
@@ -36,7 +36,7 @@ final class Upstreams {
      */
     Upstream of(RedisCaller caller) {
         if (isDraining) {
-            throw stopping();
+            throw stoppingRefusal();
         }
         Upstream existing = byCaller.get(caller);
         if (existing != null) {
@@ -86,11 +86,11 @@ final class Upstreams {
     }
 
     /**
-     * Refuses new commands, cancels all waits, and completes the future when no request is left.
+     * Refuses new commands, cancels all queued acquires, and completes the future when no request is left.
      */
     void drain(CompletableFuture<Void> drained) {
         isDraining = true;
-        failWaits(stopping());
+        failWaits(stoppingRefusal());
         if (byCaller.values().stream().allMatch(Upstream::isIdle)) {
             drained.complete(null);
         } else if (!drained.isDone()) {
@@ -102,11 +102,11 @@ final class Upstreams {
         List.copyOf(byCaller.values()).forEach(upstream -> upstream.failWaits(why));
     }
 
-    private static Refusal stopping() {
+    private static Refusal stoppingRefusal() {
         return new Refusal("TRYAGAIN this node is stopping: use another node");
     }
 
-    /** Ends all sessions, so that their waits do not stay in the queues until they expire. */
+    /** Ends all sessions, so that their acquires leave the lock queues now rather than when the sessions expire. */
     void close() {
         List.copyOf(byCaller.values()).forEach(Upstream::abandon);
     }

@@ -15,7 +15,7 @@ import java.util.Locale;
  */
 final class Words {
     private static final int MAX_DIGITS = 18;
-    private static final int MAX_SHOWN = 40;
+    private static final int MAX_EXCERPT_LENGTH = 40;
 
     private Words() {}
 
@@ -33,20 +33,20 @@ final class Words {
     static Refusal wrongCount(List<String> words) {
         return new Refusal(
                 "ERR wrong number of arguments for '%s' command"
-                        .formatted(shown(words.get(0)).toLowerCase(Locale.ROOT)));
+                        .formatted(excerpt(words.get(0)).toLowerCase(Locale.ROOT)));
     }
 
     /** Whether the text has only ASCII digits from index {@code from} onward. */
     static boolean areDigits(String text, int from) {
-        for (int at = from; at < text.length(); at++) {
-            if (text.charAt(at) < '0' || text.charAt(at) > '9') {
+        for (int i = from; i < text.length(); i++) {
+            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
                 return false;
             }
         }
         return true;
     }
 
-    /** Parses as Redis does: without a plus sign, leading zeros or a negative zero. */
+    /** Parses an integer as Redis does, refusing a plus sign, leading zeros and negative zero. */
     static long integer(String word) {
         int first = word.startsWith("-") ? 1 : 0;
         int digits = word.length() - first;
@@ -90,8 +90,8 @@ final class Words {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns the start of a word in printable ASCII, for an error. */
-    static String shown(String word) {
-        return word.substring(0, Math.min(word.length(), MAX_SHOWN)).replaceAll("[^ -~]", "?");
+    /** Returns the start of a word in printable ASCII, for an error message. */
+    static String excerpt(String word) {
+        return word.substring(0, Math.min(word.length(), MAX_EXCERPT_LENGTH)).replaceAll("[^ -~]", "?");
     }
 }

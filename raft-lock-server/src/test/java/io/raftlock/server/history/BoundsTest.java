@@ -42,7 +42,7 @@ class BoundsTest {
 
         assertThat(bytes).isBetween(9_000L, 10_000L);
         assertThat(dropped).hasValue(1_000 - complete);
-        assertThat(queue.poll().previous).isEqualTo(1_000);
+        assertThat(queue.poll().previousPosition).isEqualTo(1_000);
     }
 
     @Test
@@ -54,7 +54,7 @@ class BoundsTest {
         AppliedEntry entry = queue.poll();
 
         assertThat(entry.isTruncated).isTrue();
-        assertThat(entry.ended).hasSizeBetween(10, 100);
+        assertThat(entry.endedHolds).hasSizeBetween(10, 100);
     }
 
     @Test
@@ -62,10 +62,10 @@ class BoundsTest {
         BusyLocks busy = new BusyLocks();
         for (int count = 0; count < 50_000; count++) {
             AppliedEntry entry = entry(1, 1, 1);
-            entry.granted.add(new LockName("order/" + count));
+            entry.grantedLocks.add(new LockName("order/" + count));
             if (count % 100 == 0) {
-                entry.granted.add(HOT);
-                entry.failed.add(POLLED);
+                entry.grantedLocks.add(HOT);
+                entry.failedTries.add(POLLED);
             }
             busy.count(entry, NOW + count, NOW + count);
         }

@@ -40,11 +40,11 @@ final class Holds {
 
     static AppliedEntry entry(long index, long term, long clockMillis, HoldRecord... ended) {
         AppliedEntry entry = new AppliedEntry();
-        entry.previous = position(index - 1);
+        entry.previousPosition = position(index - 1);
         entry.position = position(index);
         entry.term = term;
         entry.clockMillis = clockMillis;
-        entry.ended.addAll(List.of(ended));
+        entry.endedHolds.addAll(List.of(ended));
         return entry;
     }
 }
