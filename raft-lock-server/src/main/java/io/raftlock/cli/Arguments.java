@@ -19,9 +19,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Reads the command line independently of the locale, which the JVM uses to decode it. Arguments
- * are decoded as UTF-8, and each invalid byte is kept as a lone surrogate, as Python does. The
- * converters then refuse such bytes in a name, and restore them in a path.
+ * Decodes the command line independently of the locale, unlike the JVM. Arguments
+ * are decoded as UTF-8, and each invalid byte is kept as a lone surrogate, as Python does. {@link #name} then rejects such bytes, and {@link #path} restores them.
  */
 final class Arguments {
     /** An invalid byte {@code b} is kept as the surrogate {@code ESCAPE + b}. */
@@ -39,20 +38,20 @@ final class Arguments {
         if (Arrays.stream(jvmArguments).allMatch(Arguments::isAscii)) {
             return jvmArguments;
         }
-        String[] words;
+        String[] rawArguments;
         try {
-            words = Files.readString(COMMAND_LINE, ISO_8859_1).split("\0", -1);
+            rawArguments = Files.readString(COMMAND_LINE, ISO_8859_1).split("\0", -1);
         } catch (IOException notLinux) {
             return jvmArguments;
         }
-        int first = words.length - 1 - jvmArguments.length;
+        int firstArgumentIndex = rawArguments.length - 1 - jvmArguments.length;
         String[] arguments = jvmArguments.clone();
-        for (int at = Math.max(0, -first); at < jvmArguments.length; at++) {
-            byte[] bytes = words[first + at].getBytes(ISO_8859_1);
+        for (int index = Math.max(0, -firstArgumentIndex); index < jvmArguments.length; index++) {
+            byte[] bytes = rawArguments[firstArgumentIndex + index].getBytes(ISO_8859_1);
             // The raw bytes do not match if the arguments come from an argument file of the JVM, or
             // from another main class.
-            if (new String(bytes, localeCharset()).equals(jvmArguments[at])) {
-                arguments[at] = decode(bytes);
+            if (new String(bytes, localeCharset()).equals(jvmArguments[index])) {
+                arguments[index] = decode(bytes);
             }
         }
         return arguments;

@@ -39,7 +39,7 @@ final class BackupCommand implements Callable<Integer> {
 
     @Mixin private Output output = new Output();
 
-    @Mixin private @Nullable Cluster cluster;
+    @Mixin private @Nullable ClusterOptions cluster;
 
     @Parameters(paramLabel = "FILE", description = "The file to write, or - for standard output.")
     private @Nullable Path file;
@@ -53,7 +53,7 @@ final class BackupCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Path target = Objects.requireNonNull(file);
         try {
-            return StandardStreams.isDash(target) ? toStandardOutput() : toFile(target);
+            return StandardStreams.isDash(target) ? backUpToStandardOutput() : backUpToFile(target);
         } catch (IOException failure) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -64,7 +64,7 @@ final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private int toFile(Path target) throws IOException, InterruptedException {
+    private int backUpToFile(Path target) throws IOException, InterruptedException {
         requireReplaceable(target);
         // Download to a self-deleting file, so that a killed download leaves nothing behind.
         try (FileChannel spool =
@@ -106,8 +106,8 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     /** Writes the backup only once it is complete, because the download may have to restart. */
-    private int toStandardOutput() throws IOException, InterruptedException {
-        StandardStreams.refuseTerminal(1, "redirect the output, or specify a file");
+    private int backUpToStandardOutput() throws IOException, InterruptedException {
+        StandardStreams.refuseTerminal(/* descriptor= */ 1, "redirect the output, or specify a file");
         try (FileChannel spool = StandardStreams.spoolFile()) {
             Backup backup = download(spool);
             Channels.newInputStream(spool.position(0)).transferTo(StandardOutput.stream());
@@ -123,10 +123,10 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private Backup download(FileChannel out) throws IOException, InterruptedException {
-        Cluster nodes = Objects.requireNonNull(cluster);
-        String secret = nodes.adminSecret();
-        try (LeaderCalls leader = nodes.leader()) {
-            new BackupDownload(leader, secret, new ProgressLines(output.err())).to(out);
+        ClusterOptions clusterOptions = Objects.requireNonNull(cluster);
+        String secret = clusterOptions.adminSecret();
+        try (LeaderCalls leader = clusterOptions.openLeaderCalls()) {
+            new BackupDownload(leader, secret, new ProgressLines(output.err())).writeTo(out);
         }
         try {
             return Backup.read("the download", out);

@@ -17,7 +17,7 @@ record BackupDownload(LeaderCalls leader, String secret, ProgressLines progress)
      * Writes the backup to the file. If the sending node is lost, restarts with a new backup from
      * the next leader.
      */
-    void to(FileChannel file) throws IOException, InterruptedException {
+    void writeTo(FileChannel file) throws IOException, InterruptedException {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             file.truncate(0);
             if (tryDownload(file)) {
@@ -32,6 +32,7 @@ record BackupDownload(LeaderCalls leader, String secret, ProgressLines progress)
 
     /** Downloads one backup. Returns false if the leader does not have its remaining parts. */
     private boolean tryDownload(FileChannel file) throws IOException, InterruptedException {
+        // Id 0 asks for a new backup. The first part supplies the real id and length.
         long backupId = 0;
         long length = 1;
         while (file.position() < length) {

@@ -31,7 +31,7 @@ final class BackupInput {
         try {
             if (StandardStreams.isDash(file)) {
                 StandardStreams.refuseTerminal(
-                        0, "pipe a backup into the command, or specify a file");
+                        /* descriptor= */ 0, "pipe a backup into the command, or specify a file");
                 return readViaSpoolFile(System.in, nameOf(file));
             }
             if (Files.isRegularFile(file)) {
@@ -59,9 +59,9 @@ final class BackupInput {
         try (FileChannel spool = StandardStreams.spoolFile()) {
             OutputStream out = Channels.newOutputStream(spool);
             // Check the header first: other input, such as /dev/zero, may never end.
-            byte[] head = in.readNBytes(Backup.HEAD_BYTES);
-            Backup.requireHead(name, head);
-            out.write(head);
+            byte[] header = in.readNBytes(Backup.HEAD_BYTES);
+            Backup.requireHead(name, header);
+            out.write(header);
             in.transferTo(out);
             return Backup.read(name, spool);
         }

@@ -30,7 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
-/** Creates certificates for evaluation. */
+/** Creates a CA, and node and client certificates, for trying out TLS. */
 @Command(
         name = "certs",
         description = {
@@ -82,7 +82,7 @@ final class CertsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path out = Objects.requireNonNull(folder);
+        Path directory = Objects.requireNonNull(folder);
         nodes.keySet().forEach(CertsCommand::requireFileName);
         nodes.values().forEach(CertsCommand::parseHosts);
         clients.forEach(CertsCommand::requireFileName);
@@ -92,13 +92,13 @@ final class CertsCommand implements Callable<Integer> {
                     "found %d days, expected 1 to %d".formatted(days, MAX_DAYS));
         }
         try {
-            createDirectory(out.toAbsolutePath());
+            createDirectory(directory.toAbsolutePath());
             jsonResult.putArray("files");
-            issueCertificates(out);
+            issueCertificates(directory);
             output.printIfJson(jsonResult);
         } catch (IOException failure) {
             throw new CommandException(
-                    ExitCode.CANNOT_START, "%s cannot be written: %s".formatted(out, failure));
+                    ExitCode.CANNOT_START, "%s cannot be written: %s".formatted(directory, failure));
         }
         return ExitCode.OK;
     }
@@ -125,25 +125,25 @@ final class CertsCommand implements Callable<Integer> {
         return hosts;
     }
 
-    private void issueCertificates(Path out) throws IOException {
+    private void issueCertificates(Path directory) throws IOException {
         Instant now = Instant.now();
-        Instant from = now.minus(BACKDATE);
-        Instant until = now.plus(Duration.ofDays(days));
+        Instant notBefore = now.minus(BACKDATE);
+        Instant notAfter = now.plus(Duration.ofDays(days));
         TrialAuthority authority =
-                loadOrCreateAuthority(out, from, now.plus(Duration.ofDays(MAX_DAYS)));
+                loadOrCreateAuthority(directory, notBefore, now.plus(Duration.ofDays(MAX_DAYS)));
         for (Map.Entry<String, String> node : nodes.entrySet()) {
             String id = node.getKey();
-            write(out, id, authority.node(id, parseHosts(node.getValue()), from, until));
+            write(directory, id, authority.node(id, parseHosts(node.getValue()), notBefore, notAfter));
         }
         for (String client : clients) {
-            write(out, client, authority.client(client, from, until));
+            write(directory, client, authority.client(client, notBefore, notAfter));
         }
     }
 
-    private TrialAuthority loadOrCreateAuthority(Path out, Instant from, Instant until)
+    private TrialAuthority loadOrCreateAuthority(Path directory, Instant notBefore, Instant notAfter)
             throws IOException {
-        Path certificate = out.resolve("ca.pem");
-        Path key = out.resolve("ca.key");
+        Path certificate = directory.resolve("ca.pem");
+        Path key = directory.resolve("ca.key");
         if (Files.exists(certificate)) {
             try {
                 return new TrialAuthority(Identity.read(certificate, key));
@@ -154,26 +154,26 @@ final class CertsCommand implements Callable<Integer> {
                                 .formatted(unusable.getMessage()));
             }
         }
-        TrialAuthority newAuthority = TrialAuthority.create(from, until);
-        write(out, "ca", newAuthority.own());
+        TrialAuthority newAuthority = TrialAuthority.create(notBefore, notAfter);
+        write(directory, "ca", newAuthority.own());
         return newAuthority;
     }
 
-    private void write(Path out, String name, Identity identity) throws IOException {
-        Path certificate = out.resolve(name + ".pem");
-        Path key = out.resolve(name + ".key");
-        try (OutputFile file = draft(key, TrialAuthority.keyPem(identity))) {
+    private void write(Path directory, String name, Identity identity) throws IOException {
+        Path certificate = directory.resolve(name + ".pem");
+        Path key = directory.resolve(name + ".key");
+        try (OutputFile file = writeDraft(key, TrialAuthority.keyPem(identity))) {
             // No node needs the key of the CA.
             if (!name.equals("ca")) {
                 setKeyOwner(file, key, nodes.containsKey(name));
             }
             file.replace();
         }
-        try (OutputFile file = draft(certificate, TrialAuthority.certificatePem(identity))) {
+        try (OutputFile file = writeDraft(certificate, TrialAuthority.certificatePem(identity))) {
             file.attributes().setPermissions(PosixFilePermissions.fromString("rw-r--r--"));
             file.replace();
         }
-        output.prose().printf("%s, %s%n", certificate, key);
+        output.messageWriter().printf("%s, %s%n", certificate, key);
         jsonResult
                 .withArray("files")
                 .addObject()
@@ -182,7 +182,7 @@ final class CertsCommand implements Callable<Integer> {
                 .put("key", key.toString());
     }
 
-    private static OutputFile draft(Path file, String text) throws IOException {
+    private static OutputFile writeDraft(Path file, String text) throws IOException {
         return OutputFile.draft(
                 file, ".part", new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
     }
@@ -217,11 +217,12 @@ final class CertsCommand implements Callable<Integer> {
         if (!Files.isDirectory(directory)) {
             createDirectory(Objects.requireNonNull(directory.getParent()));
             FileOwner owner = FileOwner.of(directory);
-            // A path that ends in ".." exists by now.
+            // Check again: a path that ends in ".." exists once its parent has been created.
             if (!Files.isDirectory(directory)) {
                 Files.createDirectory(directory);
                 Files.setPosixFilePermissions(
                         directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+                // If root created the directory, transfer it to this owner.
                 owner.take(directory);
             }
         }

@@ -12,12 +12,12 @@ import java.util.Optional;
 /**
  * The intended result of a membership change.
  *
- * @param before the membership when the change was requested
+ * @param initialMembers the membership when the change was requested
  */
-record ChangeGoal(MembershipChange change, ReplicatedMembers before) {
+record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
 
     /** Returns the member that should end up as a voter, with its intended addresses, if any. */
-    Optional<MemberAddresses> voter() {
+    Optional<MemberAddresses> intendedVoter() {
         if (change instanceof MembershipChange.Add add) {
             return Optional.of(add.member());
         }
@@ -39,7 +39,7 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers before) {
                 : Optional.empty();
     }
 
-    /** Whether a member rejoins with a new disk, which leaves its entry looking unchanged. */
+    /** Whether a member rejoins with a new disk, in which case the membership looks the same before and after the change. */
     private boolean replacesDisk() {
         return change instanceof MembershipChange.Replace replace
                 && replace.id().equals(replace.by().id());
@@ -48,7 +48,7 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers before) {
     /** Returns the action that the operator must take once the change has begun, if any. */
     Optional<String> operatorAction() {
         if (replacesDisk()) {
-            return voter().map(
+            return intendedVoter().map(
                             member ->
                                     "start %s with an empty data directory".formatted(member.id()));
         }
@@ -63,17 +63,17 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers before) {
     }
 
     /** Whether the goal was already met, according to a report from before the change. */
-    boolean wasReached(StatusReport report) {
-        return isMet(before) && (!replacesDisk() || isVoterRunning(report));
+    boolean wasAlreadyReached(StatusReport report) {
+        return isSatisfiedBy(initialMembers) && (!replacesDisk() || isVoterRunning(report));
     }
 
     private boolean isVoterRunning(StatusReport report) {
         return report.answers().stream()
-                .filter(Answer.Up.class::isInstance)
-                .filter(node -> !((Answer.Up) node).isNotStarted())
-                .flatMap(node -> before.entryOf(node).stream())
+                .filter(NodeAnswer.Up.class::isInstance)
+                .filter(node -> !((NodeAnswer.Up) node).isNotStarted())
+                .flatMap(node -> initialMembers.entryOf(node).stream())
                 .map(Member::addresses)
-                .anyMatch(member -> voter().equals(Optional.of(member)));
+                .anyMatch(member -> intendedVoter().equals(Optional.of(member)));
     }
 
     /**
@@ -83,24 +83,24 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers before) {
      *     older version, in which the goal may appear to be met
      */
     boolean isReached(ReplicatedMembers members, long startVersion) {
-        return isMet(members) && members.version() >= startVersion;
+        return isSatisfiedBy(members) && members.version() >= startVersion;
     }
 
-    private boolean isMet(ReplicatedMembers members) {
-        return hasVoter(members) && removedMember().flatMap(members::stateOf).isEmpty();
+    private boolean isSatisfiedBy(ReplicatedMembers members) {
+        return hasIntendedVoter(members) && removedMember().flatMap(members::stateOf).isEmpty();
     }
 
-    /** Whether {@link #voter}, if there is one, is a voter and has no other membership entry. */
-    boolean hasVoter(ReplicatedMembers members) {
-        return voter().isEmpty()
-                || members.entriesOf(voter().get().id())
-                        .equals(List.of(new Member(voter().get(), MemberState.VOTER)));
+    /** Whether {@link #intendedVoter}, if there is one, is a voter and has no other membership entry. */
+    boolean hasIntendedVoter(ReplicatedMembers members) {
+        return intendedVoter().isEmpty()
+                || members.entriesOf(intendedVoter().get().id())
+                        .equals(List.of(new Member(intendedVoter().get(), MemberState.VOTER)));
     }
 
     /** Returns the outcome in a sentence. */
     String outcome(ReplicatedMembers members) {
         List<String> parts = new ArrayList<>();
-        voter().ifPresent(member -> parts.add(member.id() + " votes"));
+        intendedVoter().ifPresent(member -> parts.add(member.id() + " votes"));
         removedMember().ifPresent(id -> parts.add(id + " is not a member"));
         parts.add("the members are " + String.join(", ", members.ids()));
         return String.join("; ", parts);
@@ -110,7 +110,7 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers before) {
     String whyNothingToDo() {
         return replacesDisk()
                 ? "%s is running and is a voter; to give it an empty disk, stop it first"
-                        .formatted(voter().get().id())
-                : outcome(before);
+                        .formatted(intendedVoter().get().id())
+                : outcome(initialMembers);
     }
 }

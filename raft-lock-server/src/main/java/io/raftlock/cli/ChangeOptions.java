@@ -16,7 +16,7 @@ import java.util.function.Function;
 final class ChangeOptions {
     @Mixin private Output output = new Output();
 
-    @Mixin private @Nullable Targets targets;
+    @Mixin private @Nullable ConnectionOptions targets;
 
     @ArgGroup(exclusive = false)
     private @Nullable UserOptions user;
@@ -38,14 +38,14 @@ final class ChangeOptions {
      * @return the exit code
      */
     int run(Function<ReplicatedMembers, MembershipChange> change) throws InterruptedException {
-        Targets nodes = Objects.requireNonNull(targets);
-        String secret = nodes.adminSecret(user);
+        ConnectionOptions connectionOptions = Objects.requireNonNull(targets);
+        String secret = connectionOptions.adminSecret(user);
 
-        try (StatusProbe probe = new StatusProbe(nodes.calls(user))) {
-            MemberSearch.Found before = new MemberSearch(probe).find(nodes.resolve());
+        try (StatusProbe probe = new StatusProbe(connectionOptions.calls(user))) {
+            MemberSearch.Result initialState = new MemberSearch(probe).find(connectionOptions.resolve());
             ChangeGoal goal =
-                    new ChangeGoal(change.apply(before.replicated()), before.replicated());
-            return new ChangeRun(probe, goal, output).run(before.report(), secret, wait);
+                    new ChangeGoal(change.apply(initialState.members()), initialState.members());
+            return new MembershipChangeRunner(probe, goal, output).run(initialState.report(), secret, wait);
         }
     }
 }

@@ -17,11 +17,11 @@ record ChangeProgress(ChangeGoal goal, StatusReport report, long leaderAppliedIn
         Optional<ReplicatedMembers> members = report.membership().replicated();
         if (members.isEmpty() || report.leader().isEmpty()) {
             return report.split()
-                    .map(Split::text)
+                    .map(ClusterSplit::text)
                     .orElse("there is no leader; the change will continue when one is elected");
         }
-        return goal.voter()
-                .filter(member -> !goal.hasVoter(members.get()))
+        return goal.intendedVoter()
+                .filter(member -> !goal.hasIntendedVoter(members.get()))
                 .map(member -> describePendingVoter(member, members.get().stateOf(member.id())))
                 .or(() -> goal.removedMember().map(id -> id + " leaves"))
                 .orElse("the change is starting");
@@ -38,15 +38,15 @@ record ChangeProgress(ChangeGoal goal, StatusReport report, long leaderAppliedIn
     }
 
     private String describeCatchUp(MemberAddresses member) {
-        Optional<Answer> node =
+        Optional<NodeAnswer> node =
                 report.answers().stream()
                         .filter(answer -> answer.name().equals(member.id()))
                         .findFirst();
-        if (node.isPresent() && node.get() instanceof Answer.Down down) {
+        if (node.isPresent() && node.get() instanceof NodeAnswer.Down down) {
             return "%s does not answer (%s), so check that it is running"
                     .formatted(member.id(), down.why());
         }
-        long appliedIndex = node.map(up -> ((Answer.Up) up).status().appliedIndex()).orElse(0L);
+        long appliedIndex = node.map(up -> ((NodeAnswer.Up) up).status().appliedIndex()).orElse(0L);
         return String.format(
                 Locale.ROOT,
                 "%s is catching up: %,d of %,d entries",

@@ -37,19 +37,18 @@ import java.util.stream.Collectors;
         footer = "  raft-lock check n2 --wait 60s")
 final class CheckCommand implements Callable<Integer> {
     /**
-     * The time between status reports. It lets a healthy node reach the leader's index in the
-     * previous report.
+     * The time between status reports. It gives a healthy node time to reach the applied index that the leader had in the previous report.
      */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** Long enough not to show a line for each applied entry. */
+    /** The minimum time between progress lines, which would otherwise appear for each applied entry. */
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
     @Spec private @Nullable CommandSpec spec;
 
     @Mixin private Output output = new Output();
 
-    @Mixin private @Nullable Targets targets;
+    @Mixin private @Nullable ConnectionOptions targets;
 
     @Parameters(paramLabel = "NODE", description = "Id of the node, or its client address.")
     private String name = "";
@@ -70,22 +69,22 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Targets nodes = Objects.requireNonNull(targets);
-        List<Endpoint> endpoints = nodes.resolve();
+        ConnectionOptions connectionOptions = Objects.requireNonNull(targets);
+        List<Endpoint> endpoints = connectionOptions.resolve();
         ProgressLines progress = new ProgressLines(output.err(), PROGRESS_INTERVAL);
         long startNanos = System.nanoTime();
-        try (StatusProbe probe = new StatusProbe(nodes.calls())) {
-            StatusReport before = probe.ask(endpoints);
+        try (StatusProbe probe = new StatusProbe(connectionOptions.calls())) {
+            StatusReport previousReport = probe.ask(endpoints);
             if (awaitsRestart) {
-                return awaitRestart(new RestartWatch(probe.calls(), findNode(before)));
+                return awaitRestart(new RestartWatch(probe.calls(), findNode(previousReport)));
             }
             while (true) {
                 Thread.sleep(POLL_INTERVAL.toMillis());
-                StatusReport now = probe.ask(endpoints);
-                Optional<String> obstacle = new Redundancy(before, now).obstacle(findNode(now));
+                StatusReport currentReport = probe.ask(endpoints);
+                Optional<String> obstacle = new Redundancy(previousReport, currentReport).obstacle(findNode(currentReport));
                 boolean hasTimedOut = System.nanoTime() - startNanos >= wait.toNanos();
                 if (obstacle.isEmpty() || hasTimedOut) {
-                    now.health()
+                    currentReport.health()
                             .flatMap(ClusterHealth::unavailability)
                             .ifPresent(
                                     why ->
@@ -102,19 +101,19 @@ final class CheckCommand implements Callable<Integer> {
                 if (hasTimedOut) {
                     progress.showNow(obstacle.get());
                     output.printIfJson(json(obstacle));
-                    return now.leader().isEmpty() && now.split().isEmpty()
+                    return currentReport.leader().isEmpty() && currentReport.split().isEmpty()
                             ? ExitCode.NO_LEADER
                             : ExitCode.NOT_REDUNDANT;
                 }
                 progress.show(obstacle.get());
-                before = now;
+                previousReport = currentReport;
             }
         }
     }
 
     private int awaitRestart(RestartWatch watch) throws InterruptedException {
-        output.prose().println("waiting for " + name + " to restart");
-        output.prose().flush();
+        output.messageWriter().println("waiting for " + name + " to restart");
+        output.messageWriter().flush();
         long startNanos = System.nanoTime();
         while (!watch.hasRestarted()) {
             if (System.nanoTime() - startNanos >= wait.toNanos()) {
@@ -136,20 +135,20 @@ final class CheckCommand implements Callable<Integer> {
                 .put("problem", obstacle.orElse(null));
     }
 
-    private Answer findNode(StatusReport report) {
+    private NodeAnswer findNode(StatusReport report) {
         return report.answers().stream()
-                .filter(node -> node.name().equals(name) || isAt(name, node))
+                .filter(node -> node.name().equals(name) || hasAddress(name, node))
                 .findFirst()
-                // The id of a node that does not answer may be unknown.
+                // An unreachable node whose id is unknown may be the requested one.
                 .or(() -> report.answers().stream().filter(CheckCommand::hasUnknownId).findFirst())
                 .orElseThrow(() -> unknownNodeError(report));
     }
 
-    private static boolean isAt(String address, Answer node) {
+    private static boolean hasAddress(String address, NodeAnswer node) {
         return node.endpoint().address().toString().equals(address);
     }
 
-    private static boolean hasUnknownId(Answer node) {
+    private static boolean hasUnknownId(NodeAnswer node) {
         return node.name().isEmpty();
     }
 
@@ -160,7 +159,7 @@ final class CheckCommand implements Callable<Integer> {
                         .formatted(
                                 PrintableText.quoted(name),
                                 report.answers().stream()
-                                        .map(Answer::name)
+                                        .map(NodeAnswer::name)
                                         .collect(Collectors.joining(", "))));
     }
 }

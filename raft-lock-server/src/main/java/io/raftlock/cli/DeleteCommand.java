@@ -49,7 +49,7 @@ final class DeleteCommand extends LeaderCommand {
             description = "Delete all entries whose names start with this prefix; '' for all.")
     private @Nullable String prefix;
 
-    @Mixin private StoredKind kind = new StoredKind();
+    @Mixin private StoredKindOption kind = new StoredKindOption();
 
     @Option(
             names = "--force",
@@ -68,11 +68,12 @@ final class DeleteCommand extends LeaderCommand {
         String searchPrefix = searchPrefix();
         requireMaxBytes("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
         String secret = cluster.adminSecretIfAny();
-        // Skip the listing if possible, so that the cluster can report a lack of permission.
+        // Delete a single name directly if possible, without listing it first, so that the cluster
+        // can report a lack of permission.
         long count =
                 name != null && isForced && kind.isAny()
                         ? delete(leader, secret, List.of(new LockName(name)))
-                        : deleteListed(leader, secret, searchPrefix);
+                        : listAndDelete(leader, secret, searchPrefix);
         if (!isForced) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -88,7 +89,7 @@ final class DeleteCommand extends LeaderCommand {
         return ExitCode.OK;
     }
 
-    private long deleteListed(LeaderCalls leader, String secret, String searchPrefix)
+    private long listAndDelete(LeaderCalls leader, String secret, String searchPrefix)
             throws InterruptedException {
         ProgressLines progress = new ProgressLines(output.err(), PROGRESS_INTERVAL);
         long count = 0;
@@ -112,7 +113,7 @@ final class DeleteCommand extends LeaderCommand {
         return count;
     }
 
-    /** Returns how many entries were deleted, or would be with {@code --force}. */
+    /** Deletes the entries and returns their number. Without {@code --force}, only counts them. */
     private int delete(LeaderCalls leader, String secret, List<LockName> names)
             throws InterruptedException {
         return isForced && !names.isEmpty()

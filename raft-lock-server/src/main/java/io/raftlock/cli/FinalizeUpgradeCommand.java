@@ -6,7 +6,7 @@ import io.raftlock.server.ExitCode;
 
 import picocli.CommandLine.Command;
 
-/** Raises the log format after an upgrade with {@code hold-format}. */
+/** Switches the cluster to the newest log format, after an upgrade in which the {@code hold-format} setting kept the old format to allow a rollback. */
 @Command(
         name = "finalize-upgrade",
         description = {

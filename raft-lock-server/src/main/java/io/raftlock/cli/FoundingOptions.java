@@ -34,8 +34,7 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * Options and steps shared by {@code restore} and {@code recover}, which create a new cluster to
- * replace a lost one.
+ * Options and steps shared by {@code restore} and {@code recover}, which <em>found</em> (create) a new cluster to replace a lost one.
  */
 final class FoundingOptions {
     private static final Duration MAX_GRACE = Duration.ofDays(30);
@@ -73,14 +72,14 @@ final class FoundingOptions {
     private @Nullable Duration grace;
 
     /** The surviving state of the lost cluster, and the time at which it was saved. */
-    record Copy(Snapshot state, long highestToken, Instant saved) {}
+    record SurvivingState(Snapshot state, long highestToken, Instant savedAt) {}
 
     FoundingOptions(Map<String, String> environment) {
         this.environment = environment;
     }
 
     /** Validates {@code --above}, and loads the node's configuration. */
-    NodeConfig load() {
+    NodeConfig loadConfig() {
         if (tokenFloor != null && (tokenFloor < 0 || tokenFloor > FirstState.MAX_BASE)) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -96,7 +95,7 @@ final class FoundingOptions {
     /**
      * Probes the other members, and warns about those that do not respond.
      *
-     * @throws CommandException if one is running, because both clusters would grant the same locks
+     * @throws CommandException if a member is running, because both clusters would grant the same locks
      */
     void requireNoneRunning(NodeConfig config, Output output) throws NodeStartException {
         Census census = GroupSetup.census(config);
@@ -107,8 +106,7 @@ final class FoundingOptions {
     /**
      * Probes the backup's members whose addresses are not in the configuration.
      *
-     * @throws CommandException if one is running
-     */
+     * @throws CommandException if one of these members is running */
     void requireNoneRunning(NodeConfig config, Snapshot backup, Output output)
             throws NodeStartException {
         List<String> configuredAddresses =
@@ -145,6 +143,7 @@ final class FoundingOptions {
         output.err().flush();
     }
 
+/** Throws a {@link CommandException} if the census, the result of probing the members, shows that a node is running or, without {@code --ignore-unresponsive}, may be running. */
     void requireNoneRunning(NodeConfig config, Census census) {
         if (!census.running().isEmpty()) {
             throw new CommandException(
@@ -174,9 +173,9 @@ final class FoundingOptions {
         }
     }
 
-    /** Returns the restore grace period of the new cluster. */
-    long graceMillis(Founder founder, Copy copy) throws NodeStartException {
-        Duration minimum = Duration.ofMillis(founder.graceMillis(copy.state()));
+    /** Returns the restore grace period: how long the new cluster grants nothing, so that the leases of the lost cluster can expire. */
+    long graceMillis(Founder founder, SurvivingState survivingState) throws NodeStartException {
+        Duration minimum = Duration.ofMillis(founder.graceMillis(survivingState.state()));
         if (grace != null && (grace.compareTo(minimum) < 0 || grace.compareTo(MAX_GRACE) > 0)) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -186,7 +185,7 @@ final class FoundingOptions {
                                     DurationText.format(minimum),
                                     DurationText.format(MAX_GRACE)));
         }
-        long longestKeyTtlMillis = copy.state().keyLimits().longestMillis();
+        long longestKeyTtlMillis = survivingState.state().keyLimits().longestMillis();
         if (grace == null && longestKeyTtlMillis > minimum.toMillis()) {
             String longestKeyTtl =
                     DurationText.format(Duration.ofSeconds((longestKeyTtlMillis + 999) / 1_000));
@@ -204,29 +203,26 @@ final class FoundingOptions {
      * Prints what the new cluster inherits from the lost one, and which holders the restore grace
      * period does not cover.
      */
-    static void printContents(Copy copy, long graceMillis, Output output) {
-        RestoredContents contents = new RestoredContents(copy.state());
-        contents.lines().forEach(output.prose()::println);
-        output.prose().println(contents.notCoveredBy(graceMillis));
-        output.prose().flush();
+    static void printContents(SurvivingState survivingState, long graceMillis, Output output) {
+        RestoredContents contents = new RestoredContents(survivingState.state());
+        contents.lines().forEach(output.messageWriter()::println);
+        output.messageWriter().println(contents.gracePeriodWarning(graceMillis));
+        output.messageWriter().flush();
     }
 
     /** Returns the value above which the new cluster's tokens start. */
-    long epochBase(Copy copy) throws BackupException {
+    long epochBase(SurvivingState survivingState) throws BackupException {
         return FirstState.epochBase(
-                copy.saved(),
-                copy.highestToken(),
+                survivingState.savedAt(),
+                survivingState.highestToken(),
                 Instant.now(),
                 tokenFloor == null ? OptionalLong.empty() : OptionalLong.of(tokenFloor));
     }
 
-    /**
-     * Returns true, and tells the user, if an interrupted earlier attempt has now been completed,
-     * which leaves nothing to do.
-     */
+    /** Tells the user if the {@link Founder} has completed an interrupted earlier attempt. Returns true in that case, since nothing is left to do. */
     static boolean reportIfResumed(ServerConfig config, Founder founder, Output output) {
         if (founder.wasInterrupted()) {
-            output.prose()
+            output.messageWriter()
                     .printf(
                             "An earlier attempt was interrupted and has now been completed. Node"
                                     + " %s can start with its new data in %s.%n",
@@ -240,13 +236,13 @@ final class FoundingOptions {
     static void createCluster(
             ServerConfig config,
             Founder founder,
-            Copy copy,
+            SurvivingState survivingState,
             long epochBase,
             long graceMillis,
             Output output)
             throws NodeStartException {
-        Optional<Path> oldDataDir = founder.found(copy.state(), epochBase, graceMillis);
-        PrintWriter out = output.prose();
+        Optional<Path> oldDataDir = founder.found(survivingState.state(), epochBase, graceMillis);
+        PrintWriter out = output.messageWriter();
         out.printf(
                 "Node %s can start now, as the first member of a new cluster %s:%n",
                 config.nodeId(), config.cluster());
@@ -281,7 +277,7 @@ final class FoundingOptions {
                         dataDir.toAbsolutePath());
             }
         } catch (IOException | UnsupportedOperationException unknown) {
-            // The node reports a directory that it cannot write.
+            // Skip the note. If the node cannot write to the directory, it reports that itself.
         }
     }
 

@@ -114,8 +114,7 @@ final class HistoryCommand extends LeaderCommand {
                 name == null
                         ? requireMaxBytes("--prefix", namePrefix, ProtocolLimits.MAX_NAME_BYTES)
                         : name,
-                name == null,
-                sinceMillis,
+                /* isPrefix= */ name == null, sinceMillis,
                 untilMillis,
                 requireMaxBytes("--client", client, ProtocolLimits.MAX_METADATA_BYTES),
                 token == null ? 0 : token,
@@ -128,7 +127,7 @@ final class HistoryCommand extends LeaderCommand {
         }
     }
 
-    /** Reads pages up to the limit, and returns them as one. */
+    /** Reads pages up to the limit, and merges them into a single page. */
     private Response.History read(LeaderCalls leader, HistoryQuery query)
             throws InterruptedException {
         String secret = cluster.adminSecretIfAny();
@@ -137,6 +136,8 @@ final class HistoryCommand extends LeaderCommand {
         Response.History page = null;
         int endedHoldCount = 0;
         do {
+            // Pages run from newest to oldest, starting at OPEN, the id of holds that have not
+            // ended.
             HoldRecord.Id cursor = page == null ? HoldRecord.Id.OPEN : page.cursor();
             page =
                     readPage(
@@ -163,9 +164,9 @@ final class HistoryCommand extends LeaderCommand {
     private static Response.History readPage(LeaderCalls leader, Request.ReadHistory request)
             throws InterruptedException {
         Response.History page = leader.ask(request, Response.History.class);
-        for (Response other :
+        for (Response otherResponse :
                 leader.askOthers(HistoryPages.nodesToAsk(page), request.forFollower())) {
-            page = HistoryPages.complete(page, other, request.most());
+            page = HistoryPages.complete(page, otherResponse, request.most());
         }
         return page;
     }

@@ -46,8 +46,8 @@ record HistoryText(HistoryQuery query, TimeText times) {
         int firstColumn = query.isPrefix() ? 0 : 1;
         TextTable table =
                 new TextTable(header.subList(firstColumn, header.size()), List.of("HELD"));
-        for (int at = history.holds().size() - 1; at >= 0; at--) {
-            table.add(row(history.holds().get(at), history).subList(firstColumn, header.size()));
+        for (int index = history.holds().size() - 1; index >= 0; index--) {
+            table.add(row(history.holds().get(index), history).subList(firstColumn, header.size()));
         }
         return table.lines();
     }
@@ -71,7 +71,7 @@ record HistoryText(HistoryQuery query, TimeText times) {
     }
 
     private static String duration(long millis) {
-        return millis < 1_000 ? Math.max(0, millis) + "ms" : LockText.time(millis);
+        return millis < 1_000 ? Math.max(0, millis) + "ms" : LockText.duration(millis);
     }
 
     private String time(HoldRecord hold, long epochMillis) {

@@ -35,7 +35,7 @@ import java.util.concurrent.Callable;
 final class HolderCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    @Mixin private Cluster cluster = new Cluster();
+    @Mixin private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin private Output output = new Output();
 
@@ -45,7 +45,7 @@ final class HolderCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try {
-            return output.isJson() ? showJson() : show(cluster.client());
+            return output.isJson() ? showJson() : show(cluster.clientBuilder());
         } catch (ClusterUnavailableException unavailable) {
             return cluster.isTlsOptional()
                     ? showWithoutTls()
@@ -58,14 +58,14 @@ final class HolderCommand implements Callable<Integer> {
     /** Retries in plaintext, for a cluster in which some nodes do not use TLS yet. */
     private int showWithoutTls() throws InterruptedException {
         try {
-            return show(cluster.plainClient());
+            return show(cluster.plaintextClientBuilder());
         } catch (ClusterUnavailableException unavailable) {
             return fail(unavailable, ExitCode.NO_LEADER);
         }
     }
 
     private int showJson() throws InterruptedException {
-        try (LeaderCalls leader = cluster.leader()) {
+        try (LeaderCalls leader = cluster.openLeaderCalls()) {
             output.printIfJson(
                     LockView.fetchWithStoredState(leader, cluster.adminSecretIfAny(), name).json());
         }
@@ -122,10 +122,10 @@ final class HolderCommand implements Callable<Integer> {
     }
 
     /**
-     * Reports a name without holders as free, unless it is a latch, whose name cannot be locked.
+     * Prints the state of a name that has no holders. A latch is not reported as free, because its name cannot be locked.
      */
     private void showUnheld(PrintWriter out) throws InterruptedException {
-        try (LeaderCalls leader = cluster.leader()) {
+        try (LeaderCalls leader = cluster.openLeaderCalls()) {
             // No admin-secret is needed: the client was allowed to inspect this name without it.
             LockView view = LockView.fetchWithStoredState(leader, "", name);
             if (view.isLatch()) {

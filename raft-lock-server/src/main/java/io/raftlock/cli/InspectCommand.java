@@ -52,12 +52,12 @@ final class InspectCommand implements Callable<Integer> {
                 "members        "
                         + (members.isEmpty() ? "not recorded" : String.join(", ", members)));
         text.add("highest token  " + backup.highestToken());
-        text.add("grace period   " + LockText.time(graceMillis));
+        text.add("grace period   " + LockText.duration(graceMillis));
         long longestKeyTtlMillis = backup.state().keyLimits().longestMillis();
         if (longestKeyTtlMillis > graceMillis) {
             text.add(
                     "Redis keys     expiries of up to %s, so a restore needs --grace"
-                            .formatted(LockText.time(longestKeyTtlMillis)));
+                            .formatted(LockText.duration(longestKeyTtlMillis)));
         }
         text.add("");
         text.add("What a restore does:");

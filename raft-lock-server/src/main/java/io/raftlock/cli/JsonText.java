@@ -18,7 +18,7 @@ final class JsonText {
      * Defers loading the writer until JSON is printed, because loading it takes a large share of a
      * command's run time.
      */
-    private static final class Lazy {
+    private static final class WriterHolder {
         static final ObjectWriter WRITER =
                 new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
     }
@@ -28,11 +28,11 @@ final class JsonText {
     }
 
     static String line(JsonNode json) {
-        return write(Lazy.WRITER, json);
+        return write(WriterHolder.WRITER, json);
     }
 
     static String indented(JsonNode json) {
-        return write(Lazy.WRITER.withDefaultPrettyPrinter(), json);
+        return write(WriterHolder.WRITER.withDefaultPrettyPrinter(), json);
     }
 
     private static String write(ObjectWriter writer, JsonNode json) {

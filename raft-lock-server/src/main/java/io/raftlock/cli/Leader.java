@@ -3,10 +3,10 @@ package io.raftlock.cli;
 /**
  * The leader, as reported by the nodes.
  *
- * @param source the id of the node that reported the leader: the leader itself, or a follower
+ * @param reporterId the id of the node that reported the leader: the leader itself, or a follower
  */
-record Leader(String id, long term, String source) {
-    boolean isNamedByFollower() {
-        return !source.equals(id);
+record Leader(String id, long term, String reporterId) {
+    boolean isReportedByFollower() {
+        return !reporterId.equals(id);
     }
 }

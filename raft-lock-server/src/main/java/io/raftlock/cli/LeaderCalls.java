@@ -28,20 +28,20 @@ final class LeaderCalls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderCalls.class);
 
     /**
-     * Covers an election, plus the time that the leader takes to find the node named in a
+     * How long to search for the leader. This covers an election, plus the time that the leader takes to find the node named in a
      * membership change.
      */
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration OTHERS_TIMEOUT = Duration.ofSeconds(2);
-    private static final NodeCalls.Timeouts FULL_ATTEMPT = NodeCalls.Timeouts.of(ANSWER_TIMEOUT);
+    private static final Duration OTHER_NODES_TIMEOUT = Duration.ofSeconds(2);
+    private static final NodeCalls.Timeouts DEFAULT_TIMEOUTS = NodeCalls.Timeouts.of(ANSWER_TIMEOUT);
 
     /**
-     * The timeouts while other nodes remain untried. The greeting timeout is short, because a
+     * The timeouts for the first attempt at a configured node while others remain untried. The timeout for the node's greeting is short, because a
      * paused node accepts connections but never responds.
      */
-    private static final NodeCalls.Timeouts FIRST_ATTEMPT =
+    private static final NodeCalls.Timeouts FIRST_ATTEMPT_TIMEOUTS =
             new NodeCalls.Timeouts(Duration.ofSeconds(2), ANSWER_TIMEOUT);
 
     private final NodeCalls calls;
@@ -89,27 +89,27 @@ final class LeaderCalls implements AutoCloseable {
                                 && nodes.contains(node)
                                 && !triedNodes.containsAll(nodes);
                 Response answer =
-                        send(node, request, usesShortTimeout ? FIRST_ATTEMPT : FULL_ATTEMPT);
+                        send(node, request, usesShortTimeout ? FIRST_ATTEMPT_TIMEOUTS : DEFAULT_TIMEOUTS);
                 if (answer instanceof Response.NotLeader notLeader) {
-                    search.notLeader(node, notLeader.leaderAddress());
+                    search.recordNotLeader(node, notLeader.leaderAddress());
                 } else if (answer instanceof Response.Unknown unknown) {
-                    search.notServed(node, unknown.message());
+                    search.recordNotServed(node, unknown.message());
                 } else if (isRefused(answer, ErrorCode.BUSY)) {
-                    search.busy(node, ((Response.Refused) answer).message());
+                    search.recordBusy(node, ((Response.Refused) answer).message());
                 } else {
                     leader = node;
                     return answer;
                 }
             } catch (CompletionException failure) {
-                search.failed(node, NoAnswerException.why(failure), sentNanos);
+                search.recordNoResponse(node, NoAnswerException.reasonOf(failure), sentNanos);
                 Optional<HostPort> tlsNode = search.nodeRequiringTls();
                 if (tlsNode.isPresent()) {
-                    throw TlsRequired.at(tlsNode.get());
+                    throw TlsRequired.errorFor(tlsNode.get());
                 }
             }
             Thread.sleep(search.nextPause().toMillis());
         }
-        throw new CommandException(ExitCode.NO_LEADER, search.failure());
+        throw new CommandException(ExitCode.NO_LEADER, search.failureMessage());
     }
 
     /**
@@ -121,7 +121,7 @@ final class LeaderCalls implements AutoCloseable {
         return Optional.ofNullable(leader)
                 .map(
                         node ->
-                                calls.sendToLeader(node, request, FULL_ATTEMPT)
+                                calls.sendToLeader(node, request, DEFAULT_TIMEOUTS)
                                         .handle((answer, failure) -> answer)
                                         .join())
                 .filter(expected::isInstance)
@@ -139,14 +139,14 @@ final class LeaderCalls implements AutoCloseable {
                         .filter(not(unresponsiveNodes::contains))
                         .toList();
         List<CompletableFuture<Response>> pending =
-                others.stream().map(node -> calls.send(node, request, OTHERS_TIMEOUT)).toList();
+                others.stream().map(node -> calls.send(node, request, OTHER_NODES_TIMEOUT)).toList();
         List<Response> responses = new ArrayList<>();
-        for (int at = 0; at < others.size(); at++) {
+        for (int index = 0; index < others.size(); index++) {
             try {
-                responses.add(pending.get(at).join());
+                responses.add(pending.get(index).join());
             } catch (CompletionException failure) {
-                LOG.debug("{} does not answer", others.get(at), failure);
-                unresponsiveNodes.add(others.get(at));
+                LOG.debug("{} does not answer", others.get(index), failure);
+                unresponsiveNodes.add(others.get(index));
             }
         }
         return responses;

@@ -7,9 +7,9 @@ import picocli.CommandLine.Mixin;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 
-/** A command that asks the leader, and prints text or JSON. */
+/** The base class of commands that send requests to the leader and print text or JSON. */
 abstract class LeaderCommand implements Callable<Integer> {
-    @Mixin Cluster cluster = new Cluster();
+    @Mixin ClusterOptions cluster = new ClusterOptions();
 
     @Mixin Output output = new Output();
 
@@ -18,7 +18,7 @@ abstract class LeaderCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws InterruptedException {
-        try (LeaderCalls leader = cluster.leader()) {
+        try (LeaderCalls leader = cluster.openLeaderCalls()) {
             return run(leader);
         }
     }

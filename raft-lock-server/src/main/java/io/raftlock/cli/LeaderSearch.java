@@ -16,8 +16,7 @@ import java.util.stream.Collectors;
 
 /**
  * Chooses which node to try next in a search for the leader, and when. If the leader's advertised
- * address is unreachable, the configured addresses are tried in quick succession, because one may
- * be a load balancer. For use by one thread.
+ * address is unreachable, the configured addresses are tried in quick succession, because one of them may be a load balancer that eventually picks the leader. For use by one thread.
  */
 final class LeaderSearch {
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -33,14 +32,12 @@ final class LeaderSearch {
     private final Map<HostPort, String> failureReasons = new LinkedHashMap<>();
 
     /** The addresses that did not answer, with the time at which to try each again. */
-    private final Map<HostPort, Long> retryNanos = new HashMap<>();
+    private final Map<HostPort, Long> retryAtNanos = new HashMap<>();
 
-    /**
-     * The target of the latest redirect, or null if there is none or it is a configured address.
-     */
+    /** The leader's address from the latest redirect, if that address is not in {@link #nodes}; otherwise null. */
     private @Nullable HostPort unlistedLeader;
 
-    private int shortPauses;
+    private int shortPauseCount;
 
     /**
      * Creates a search.
@@ -66,35 +63,35 @@ final class LeaderSearch {
      *
      * @param leaderAddress the redirect target, or empty if the node knows no leader
      */
-    void notLeader(HostPort node, String leaderAddress) {
-        notServed(node, leaderAddress.isEmpty() ? "knows of no leader" : "is not the leader");
+    void recordNotLeader(HostPort node, String leaderAddress) {
+        recordNotServed(node, leaderAddress.isEmpty() ? "knows of no leader" : "is not the leader");
         if (leaderAddress.isEmpty()) {
             return;
         }
         HostPort leader = HostPort.parse(leaderAddress);
         unlistedLeader = nodes.contains(leader) ? null : leader;
-        Long leaderRetryNanos = retryNanos.get(leader);
-        if (leaderRetryNanos == null || System.nanoTime() - leaderRetryNanos >= 0) {
+        Long leaderRetryAtNanos = retryAtNanos.get(leader);
+        if (leaderRetryAtNanos == null || System.nanoTime() - leaderRetryAtNanos >= 0) {
             candidates.addFirst(leader);
         }
     }
 
     /** Records that the node responded but did not serve the request. */
-    void notServed(HostPort node, String why) {
+    void recordNotServed(HostPort node, String why) {
         failureReasons.put(node, why);
-        retryNanos.remove(node);
+        retryAtNanos.remove(node);
         unlistedLeader = null;
     }
 
-    void busy(HostPort node, String why) {
-        notServed(node, BUSY + " (" + why + ")");
+    void recordBusy(HostPort node, String why) {
+        recordNotServed(node, BUSY + " (" + why + ")");
     }
 
     /** Records that the node did not respond to a request sent at {@code sentNanos}. */
-    void failed(HostPort node, String why, long sentNanos) {
+    void recordNoResponse(HostPort node, String why, long sentNanos) {
         failureReasons.put(node, why);
         long nowNanos = System.nanoTime();
-        retryNanos.put(
+        retryAtNanos.put(
                 node,
                 nowNanos + Math.max(PAUSE.toNanos(), BACKOFF_FACTOR * (nowNanos - sentNanos)));
     }
@@ -103,7 +100,7 @@ final class LeaderSearch {
      * Returns a node that requires TLS, if all configured nodes were tried and none has answered.
      */
     Optional<HostPort> nodeRequiringTls() {
-        return retryNanos.keySet().containsAll(nodes)
+        return retryAtNanos.keySet().containsAll(nodes)
                 ? nodes.stream()
                         .filter(node -> TlsRequired.REASON.equals(failureReasons.get(node)))
                         .findFirst()
@@ -111,25 +108,25 @@ final class LeaderSearch {
     }
 
     Duration nextPause() {
-        if (unlistedLeader != null && shortPauses < MAX_SHORT_PAUSES) {
-            shortPauses++;
+        if (unlistedLeader != null && shortPauseCount < MAX_SHORT_PAUSES) {
+            shortPauseCount++;
             return SHORT_PAUSE;
         }
         return PAUSE;
     }
 
     /** Explains why the leader was not found. */
-    String failure() {
+    String failureMessage() {
         return failureReasons.entrySet().stream()
                 .map(entry -> entry.getKey() + " " + entry.getValue())
-                .collect(Collectors.joining(", ", problem(), ""));
+                .collect(Collectors.joining(", ", diagnosis(), ""));
     }
 
-    private String problem() {
+    private String diagnosis() {
         if (failureReasons.containsValue(NodeCalls.TOO_OLD)) {
             return "a node is too old for this command, so upgrade all nodes first: ";
         }
-        if (unlistedLeader != null && retryNanos.containsKey(unlistedLeader)) {
+        if (unlistedLeader != null && retryAtNanos.containsKey(unlistedLeader)) {
             return ("the leader at %s is unreachable, so make that address reachable or, behind"
                             + " a load balancer, turn off session affinity: ")
                     .formatted(unlistedLeader);
@@ -137,7 +134,7 @@ final class LeaderSearch {
         if (failureReasons.values().stream().anyMatch(why -> why.startsWith(BUSY))) {
             return "the cluster is busy, so try again later: ";
         }
-        return retryNanos.keySet().containsAll(failureReasons.keySet())
+        return retryAtNanos.keySet().containsAll(failureReasons.keySet())
                 ? "no node answers, so start them or correct the addresses or TLS options: "
                 : "there is no leader, so check that a majority of the members is running: ";
     }

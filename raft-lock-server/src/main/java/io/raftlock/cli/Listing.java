@@ -34,8 +34,8 @@ final class Listing {
             Function<T, List<String>> row) {}
 
     /** Fetches pages. */
-    interface Source<T> {
-        Page<T> after(String cursor, int pageSize) throws InterruptedException;
+    interface PageSource<T> {
+        Page<T> fetchAfter(String cursor, int pageSize) throws InterruptedException;
     }
 
     /**
@@ -44,7 +44,7 @@ final class Listing {
      *
      * @param noun the plural noun for the items, such as "locks"
      */
-    <T> int print(String noun, TextTable table, Source<T> source, Output output)
+    <T> int print(String noun, TextTable table, PageSource<T> source, Output output)
             throws InterruptedException {
         if (limit < 1) {
             throw new CommandException(
@@ -53,16 +53,16 @@ final class Listing {
         }
         ProgressLines progress = new ProgressLines(output.err(), PROGRESS_INTERVAL);
         long startNanos = System.nanoTime();
-        String opening = "{\"" + noun + "\":[";
+        String jsonPrefix = "{\"" + noun + "\":[";
         PrintWriter out = output.out();
         String cursor = "";
         long count = 0;
         do {
-            Page<T> page = source.after(cursor, (int) Math.min(PAGE_SIZE, limit - count));
+            Page<T> page = source.fetchAfter(cursor, (int) Math.min(PAGE_SIZE, limit - count));
             for (T item : page.items()) {
                 if (output.isJson()) {
                     out.print(
-                            (count == 0 ? opening : ",")
+                            (count == 0 ? jsonPrefix : ",")
                                     + "\n"
                                     + JsonText.line(page.json().apply(item)));
                 } else {
@@ -81,9 +81,9 @@ final class Listing {
             }
         } while (!cursor.isEmpty() && count < limit);
         if (output.isJson()) {
-            String next =
+            String cursorJson =
                     cursor.isEmpty() ? "null" : JsonText.line(JsonText.object().textNode(cursor));
-            out.println((count == 0 ? opening : "\n") + "],\"cursor\":" + next + "}");
+            out.println((count == 0 ? jsonPrefix : "\n") + "],\"cursor\":" + cursorJson + "}");
         } else if (count == 0) {
             out.println("no " + noun);
         } else if (!cursor.isEmpty()) {

@@ -26,7 +26,7 @@ final class LockText {
                 + PrintableText.quoted(client.host());
     }
 
-    /** Whether the party is a reservation, which is a hold without a session. */
+    /** Whether the party (a holder or waiter) is a reservation, which is a hold without a session. */
     static boolean isReservation(LockParty party) {
         return party.session().value() == 0;
     }
@@ -47,17 +47,16 @@ final class LockText {
     }
 
     /** Formats how long the party has held or waited for the lock; {@link #NONE} if unknown. */
-    static String heldFor(LockParty holder, long clockMillis) {
-        return holder.sinceMillis() == 0 ? NONE : time(clockMillis - holder.sinceMillis());
+    static String age(LockParty party, long clockMillis) { return party.sinceMillis() == 0 ? NONE : duration(clockMillis - party.sinceMillis());
     }
 
     /** Formats the time remaining until the hold's time limit; {@link #NONE} if it has no limit. */
-    static String left(LockParty holder, long clockMillis) {
-        return holder.untilMillis() == 0 ? NONE : time(holder.untilMillis() - clockMillis);
+    static String timeLeft(LockParty holder, long clockMillis) {
+        return holder.untilMillis() == 0 ? NONE : duration(holder.untilMillis() - clockMillis);
     }
 
     /** Formats a duration in its two largest units. */
-    static String time(long millis) {
+    static String duration(long millis) {
         Duration time = Duration.ofMillis(Math.max(0, millis));
         if (time.toDays() > 0) {
             return time.toDays() + "d" + time.toHoursPart() + "h";

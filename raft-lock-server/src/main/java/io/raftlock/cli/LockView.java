@@ -20,14 +20,13 @@ import java.util.stream.Collectors;
 /**
  * The leader's view of one lock at cluster time {@code clockMillis}.
  *
- * @param stored the latches, resized semaphores and reservations with the lock's name; empty unless
- *     they were requested and the lock is free
+ * @param stored the latches, resized semaphores and reservations with the lock's name; filled only by {@link #fetchWithStoredState}, and only if the lock is free
  */
 record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<StoredSummary> stored) {
-    /** Like {@link #ask}, but distinguishes a latch or a resized semaphore from an unused name. */
+    /** Like {@link #fetch}, but distinguishes a latch or a resized semaphore from an unused name. */
     static LockView fetchWithStoredState(LeaderCalls leader, String secret, String lockName)
             throws InterruptedException {
-        LockView view = ask(leader, secret, lockName);
+        LockView view = fetch(leader, secret, lockName);
         if (!view.isFree()) {
             return view;
         }
@@ -51,7 +50,7 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<Stored
         return new LockView(lock, clockMillis, extendedJson, matchingEntries);
     }
 
-    static LockView ask(LeaderCalls leader, String secret, String lockName)
+    static LockView fetch(LeaderCalls leader, String secret, String lockName)
             throws InterruptedException {
         LockName name = new LockName(lockName);
         Response answer = leader.ask(new Request.InspectLock(secret, name));
@@ -95,7 +94,7 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<Stored
             state +=
                     oldestHolder.untilMillis() == 0
                             ? ""
-                            : ", " + LockText.left(oldestHolder, clockMillis) + " left";
+                            : ", " + LockText.timeLeft(oldestHolder, clockMillis) + " left";
         }
         return lock.waiterCount() == 0 ? state : state + ", " + lock.waiterCount() + " waiting";
     }
@@ -132,8 +131,8 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<Stored
                         List.of("PLACE", "TOKEN", "HELD", "LEFT", "WAITED", "WHO", "METADATA"),
                         List.of("TOKEN", "HELD", "LEFT", "WAITED"));
         lock.holders().forEach(holder -> table.add(row("holds", holder)));
-        for (int at = 0; at < lock.waiters().size(); at++) {
-            table.add(row("waits " + (at + 1), lock.waiters().get(at)));
+        for (int index = 0; index < lock.waiters().size(); index++) {
+            table.add(row("waits " + (index + 1), lock.waiters().get(index)));
         }
         List<String> lines = new ArrayList<>();
         lines.add(
@@ -156,19 +155,19 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<Stored
     }
 
     private List<String> row(String place, LockParty party) {
-        String share =
+        String modeSuffix =
                 switch (lock.kind()) {
                     case MUTEX, LATCH -> "";
                     case READ_WRITE -> party.permits() == 1 ? " (read)" : " (write)";
                     case SEMAPHORE -> " (permits: " + party.permits() + ")";
                 };
         boolean isWaiter = party.token() == 0;
-        String age = LockText.heldFor(party, clockMillis);
+        String age = LockText.age(party, clockMillis);
         return List.of(
-                place + share,
+                place + modeSuffix,
                 isWaiter ? LockText.NONE : Long.toString(party.token()),
                 isWaiter ? LockText.NONE : age,
-                LockText.left(party, clockMillis),
+                LockText.timeLeft(party, clockMillis),
                 isWaiter ? age : LockText.NONE,
                 LockText.party(party),
                 party.metadata().isEmpty() ? "" : PrintableText.quoted(party.metadata()));

@@ -66,8 +66,8 @@ final class LocksCommand extends LeaderCommand {
                 LockText.name(lock.name()),
                 LockJson.state(lock),
                 oldest.map(holder -> Long.toString(holder.token())).orElse(LockText.NONE),
-                oldest.map(holder -> LockText.heldFor(holder, clockMillis)).orElse(LockText.NONE),
-                oldest.map(holder -> LockText.left(holder, clockMillis)).orElse(LockText.NONE),
+                oldest.map(holder -> LockText.age(holder, clockMillis)).orElse(LockText.NONE),
+                oldest.map(holder -> LockText.timeLeft(holder, clockMillis)).orElse(LockText.NONE),
                 Integer.toString(lock.waiterCount()),
                 LockText.holders(lock));
     }

@@ -87,10 +87,12 @@ public final class Main {
         if (isCommand("server", args)) {
             QueuedAppender.install();
         } else {
-            // A node's Logback configuration must not mix log lines into a result.
+            // Redirect System.out, so that a Logback configuration meant for a node cannot mix log
+            // lines into the command's result, which goes to StandardOutput.
             System.setOut(System.err);
             setUpForCommand();
         }
+        // Shorten the JVM's DNS caching. This must happen before the first name is resolved.
         PeerResolver.forgetSoon();
         // The JDK refuses callers whose server name (SNI) has an underscore, and a node has no use
         // for that name. The property affects the whole JVM, so an embedded node must not set it.
@@ -124,8 +126,9 @@ public final class Main {
                 .registerConverter(Path.class, Arguments::path)
                 .setExecutionStrategy(Main::execute)
                 .setExecutionExceptionHandler(Main::reportFailure)
-                .setParameterExceptionHandler(Main::reportUsage)
-                // In "run x -- curl -d @file", the file is for curl to read.
+                .setParameterExceptionHandler(Main::reportUsageError)
+                // In "run x -- curl -d @file", @file is an argument for curl, so picocli must not
+                // expand it.
                 .setExpandAtFiles(!isCommand("run", args));
         layOutHelp(program);
         return program;
@@ -181,7 +184,7 @@ public final class Main {
      * Reports a usage error. Avoids the full help where possible, since it would push the error off
      * the screen.
      */
-    private static int reportUsage(ParameterException invalid, String[] args) {
+    private static int reportUsageError(ParameterException invalid, String[] args) {
         CommandLine command = invalid.getCommandLine();
         PrintWriter err = command.getErr();
         err.println("raft-lock: " + printable(invalid.getMessage()));
@@ -224,8 +227,8 @@ public final class Main {
             if (type == FoundingOptions.class) {
                 return type.cast(new FoundingOptions(environment));
             }
-            return type == Targets.class
-                    ? type.cast(new Targets(environment))
+            return type == ConnectionOptions.class
+                    ? type.cast(new ConnectionOptions(environment))
                     : CommandLine.defaultFactory().create(type);
         }
     }

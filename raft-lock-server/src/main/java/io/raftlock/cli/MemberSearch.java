@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /** Finds the members of a cluster through any of its nodes. */
 record MemberSearch(StatusProbe probe, Duration timeout) {
-    /** Longer than an election. */
+    /** How long to search by default, which is longer than an election takes. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -20,9 +20,9 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
     /**
      * The result of a search.
      *
-     * @param replicated the replicated membership, according to the nodes in the report
+     * @param members the replicated membership, according to the nodes in the report
      */
-    record Found(StatusReport report, ReplicatedMembers replicated) {}
+    record Result(StatusReport report, ReplicatedMembers members) {}
 
     /**
      * Returns the members as soon as a node reports them.
@@ -30,7 +30,7 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
      * @throws CommandException if no node reports them before the timeout, a node is too old, or
      *     the nodes belong to different clusters
      */
-    Found find(List<Endpoint> endpoints) throws InterruptedException {
+    Result find(List<Endpoint> endpoints) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (true) {
             StatusReport report = probe.ask(endpoints);
@@ -38,7 +38,7 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
                 throw new CommandException(ExitCode.CANNOT_START, report.split().get().text());
             }
             if (report.membership().replicated().isPresent()) {
-                return new Found(report, report.membership().replicated().get());
+                return new Result(report, report.membership().replicated().get());
             }
             boolean hasTimedOut = System.nanoTime() - startNanos >= timeout.toNanos();
             if (hasTimedOut || !(report.leader().isEmpty() || outdatedNodes(report).isEmpty())) {
@@ -49,7 +49,7 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
     }
 
     private static CommandException failure(StatusReport report) {
-        if (report.up().isEmpty()) {
+        if (report.nodeStatuses().isEmpty()) {
             return new CommandException(
                     ExitCode.NO_LEADER,
                     "no node answers, so start them or correct the addresses"
@@ -79,8 +79,8 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
     /** Returns the nodes that respond but do not support replicated membership. */
     private static List<String> outdatedNodes(StatusReport report) {
         return report.answers().stream()
-                .filter(node -> node instanceof Answer.Up up && up.membership().isEmpty())
-                .map(Answer::label)
+                .filter(node -> node instanceof NodeAnswer.Up up && up.membership().isEmpty())
+                .map(NodeAnswer::label)
                 .toList();
     }
 
@@ -88,8 +88,8 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
     private static String describeUnreachable(StatusReport report) {
         String reasons =
                 report.answers().stream()
-                        .filter(Answer.Down.class::isInstance)
-                        .map(node -> node.label() + " (" + ((Answer.Down) node).why() + ")")
+                        .filter(NodeAnswer.Down.class::isInstance)
+                        .map(node -> node.label() + " (" + ((NodeAnswer.Down) node).why() + ")")
                         .collect(Collectors.joining(", "));
         return reasons.isEmpty() ? "" : ": " + reasons;
     }

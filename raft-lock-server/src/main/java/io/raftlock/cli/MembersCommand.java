@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 import java.util.Objects;
 
-/** Shows and changes the members of a cluster, with a method for each command. */
+/** Shows and changes the members of a cluster, with a method for each subcommand. */
 @Command(
         name = "members",
         description = "Shows and changes the members of a cluster.",
@@ -32,7 +32,7 @@ final class MembersCommand {
                 names = "--raft",
                 required = true,
                 paramLabel = "HOST:PORT",
-                converter = Targets.AddressConverter.class,
+                converter = ConnectionOptions.AddressConverter.class,
                 description = "Address at which the other members reach the new one.")
         private @Nullable HostPort raft;
 
@@ -40,11 +40,11 @@ final class MembersCommand {
                 names = "--client",
                 required = true,
                 paramLabel = "HOST:PORT",
-                converter = Targets.AddressConverter.class,
+                converter = ConnectionOptions.AddressConverter.class,
                 description = "Address at which clients reach the new member.")
         private @Nullable HostPort client;
 
-        private MemberAddresses of(String id) {
+        private MemberAddresses withId(String id) {
             return validateMember(id, Objects.requireNonNull(raft), Objects.requireNonNull(client));
         }
     }
@@ -64,7 +64,7 @@ final class MembersCommand {
         private @Nullable Addresses addresses;
 
         private MemberAddresses member() {
-            return Objects.requireNonNull(addresses).of(id);
+            return Objects.requireNonNull(addresses).withId(id);
         }
     }
 
@@ -73,11 +73,11 @@ final class MembersCommand {
             description = "Lists the members. Exits with 1 if no node reports them.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock members list --json")
-    int list(@Mixin Targets targets, @Mixin Output output) throws InterruptedException {
+    int list(@Mixin ConnectionOptions targets, @Mixin Output output) throws InterruptedException {
 
         try (StatusProbe probe = new StatusProbe(targets.calls())) {
             ReplicatedMembers members =
-                    new MemberSearch(probe).find(targets.resolve()).replicated();
+                    new MemberSearch(probe).find(targets.resolve()).members();
             MemberList list = new MemberList(members);
             output.print(list.json(), list.table());
         }
@@ -97,7 +97,7 @@ final class MembersCommand {
             @Parameters(paramLabel = "ID", description = "Id of the new node.") String id,
             @ArgGroup(exclusive = false, multiplicity = "1") Addresses addresses)
             throws InterruptedException {
-        return options.run(members -> new MembershipChange.Add(addresses.of(id)));
+        return options.run(members -> new MembershipChange.Add(addresses.withId(id)));
     }
 
     @Command(
@@ -162,14 +162,14 @@ final class MembersCommand {
         @Option(
                 names = "--raft",
                 paramLabel = "HOST:PORT",
-                converter = Targets.AddressConverter.class,
+                converter = ConnectionOptions.AddressConverter.class,
                 description = "New address at which the other members reach it.")
         private @Nullable HostPort raft;
 
         @Option(
                 names = "--client",
                 paramLabel = "HOST:PORT",
-                converter = Targets.AddressConverter.class,
+                converter = ConnectionOptions.AddressConverter.class,
                 description = "New address at which clients reach it.")
         private @Nullable HostPort client;
 

@@ -7,17 +7,17 @@ import java.util.concurrent.CompletionException;
  * node's name or address.
  */
 final class NoAnswerException extends RuntimeException {
-    NoAnswerException(String why, Throwable cause) {
-        super(why, cause);
+    NoAnswerException(String reason, Throwable cause) {
+        super(reason, cause);
     }
 
     /** Returns the message of a future's unwrapped failure. */
-    static String why(Throwable failure) {
-        return String.valueOf(cause(failure).getMessage());
+    static String reasonOf(Throwable failure) {
+        return String.valueOf(unwrap(failure).getMessage());
     }
 
     /** Returns a future's failure, unwrapping a {@link CompletionException}. */
-    static Throwable cause(Throwable failure) {
+    static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null
                 ? failure.getCause()
                 : failure;

@@ -31,10 +31,10 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Sends requests to nodes. Each request normally gets its own connection, because an older node
- * closes the connection on an unknown request. Only {@link Request.Inspection} requests, which come
- * in long series, and requests to the leader reuse connections. Thread-safe.
+ * closes the connection on an unknown request. Connections are reused only for requests to the leader and for {@link Request.Inspection} requests, which come in long series. Thread-safe.
  */
 final class NodeCalls implements AutoCloseable {
+/** The failure reason for a node whose version does not support the request. */
     static final String TOO_OLD = "runs an older version";
 
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
@@ -47,7 +47,7 @@ final class NodeCalls implements AutoCloseable {
     private final Map<HostPort, Connection> idleConnections = new ConcurrentHashMap<>();
 
     /**
-     * The time limits of a call.
+     * The timeouts of a call.
      *
      * @param greeting the limit for connecting and receiving the node's {@link Response.Welcome};
      *     the request is sent only afterwards
@@ -107,7 +107,7 @@ final class NodeCalls implements AutoCloseable {
         return send(node, request, timeouts, true);
     }
 
-    /** Returns a connection on which the node has reported its status. The caller closes it. */
+    /** Connects to the node, and tests the connection with a status request. Returns the connection, which the caller must close, or empty if the request fails. */
     Optional<Connection> connect(HostPort node, Duration timeout) {
         return send(node, new Request.Status(), Timeouts.of(timeout), true)
                 .handle((answer, failure) -> Optional.ofNullable(idleConnections.remove(node)))
@@ -176,7 +176,7 @@ final class NodeCalls implements AutoCloseable {
                 .exceptionallyCompose(
                         failure ->
                                 failure instanceof TimeoutException
-                                        ? failed(timedOut(timeouts.greeting()))
+                                        ? failedFuture(timeoutMessage(timeouts.greeting()))
                                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -219,29 +219,29 @@ final class NodeCalls implements AutoCloseable {
         if (greeting instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED) {
             return CompletableFuture.completedFuture(greeting);
         }
-        return failed(
-                TlsRequired.isReasonOf(greeting) ? TlsRequired.REASON : FailureText.of(greeting));
+        return failedFuture(
+                TlsRequired.isTlsRefusal(greeting) ? TlsRequired.REASON : FailureText.of(greeting));
     }
 
     private static CompletableFuture<Response> ask(Connection connection, Request request) {
         return connection.conversation().understands(request)
                 ? connection.ask(request)
-                : failed(TOO_OLD);
+                : failedFuture(TOO_OLD);
     }
 
-    private static CompletableFuture<Response> failed(String why) {
+    private static CompletableFuture<Response> failedFuture(String why) {
         return CompletableFuture.failedFuture(new IOException(why.strip()));
     }
 
     /** Returns the failure message for a call that timed out. */
-    static String timedOut(Duration timeout) {
+    static String timeoutMessage(Duration timeout) {
         return "no answer within " + timeout.toMillis() + " ms";
     }
 
     private static String failureReason(Throwable failure, Duration timeout) {
-        Throwable cause = NoAnswerException.cause(failure);
+        Throwable cause = NoAnswerException.unwrap(failure);
         if (cause instanceof TimeoutException) {
-            return timedOut(timeout);
+            return timeoutMessage(timeout);
         }
         // One line, without the address that Netty appends.
         String message = String.valueOf(cause.getMessage());

@@ -27,7 +27,7 @@ final class Output {
         print(json, List.of(text));
     }
 
-    /** Prints the result in the form that was asked for. */
+    /** Prints the result as JSON with {@code --json}, and otherwise as text. */
     void print(ObjectNode json, List<String> text) {
         if (isJson) {
             out().println(JsonText.indented(json));
@@ -49,7 +49,7 @@ final class Output {
      * Returns the writer for explanatory text: standard error in JSON mode, otherwise standard
      * output.
      */
-    PrintWriter prose() {
+    PrintWriter messageWriter() {
         return isJson ? err() : out();
     }
 

@@ -20,7 +20,7 @@ import java.util.Set;
 
 /**
  * A file that a command writes. It appears atomically and durably, even if several commands write
- * it at once: each first writes its own temporary file, the <em>draft</em>.
+ * it at once: each command first writes its own temporary file, the <em>draft</em>.
  */
 final class OutputFile implements AutoCloseable {
     private final Path target;
@@ -59,9 +59,9 @@ final class OutputFile implements AutoCloseable {
         Path directory = target.resolveSibling(".");
         // In a directory such as /tmp, anyone could plant a file to become the owner of its
         // replacement.
-        boolean isShared =
+        boolean isWorldWritable =
                 Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE);
-        if (isShared) {
+        if (isWorldWritable) {
             return;
         }
         FileOwner.of(target).take(draft);
@@ -94,6 +94,7 @@ final class OutputFile implements AutoCloseable {
             // This fallback is not atomic: it checks for the target and then renames.
             Files.move(draft, target);
         }
+        // Sync the directory, so that the new entry survives a crash.
         DurableFile.forceName(target);
     }
 

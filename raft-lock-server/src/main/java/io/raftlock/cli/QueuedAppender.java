@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Puts the {@link LogQueue} in front of a Logback appender. */
+/** Makes a Logback appender asynchronous by passing its events through the {@link LogQueue}. */
 final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final Appender<ILoggingEvent> delegate;
 

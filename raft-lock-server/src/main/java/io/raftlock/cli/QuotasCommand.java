@@ -21,7 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
-/** Shows and changes the quotas of a cluster, with a method for each command. */
+/** Shows and changes the quotas of a cluster, with a method for each subcommand. */
 @Command(
         name = "quotas",
         description = {
@@ -62,7 +62,7 @@ final class QuotasCommand {
                                 + " for all locks.")
         private @Nullable String prefix;
 
-        private Quota of(int limit) {
+        private Quota withLimit(int limit) {
             // Reject an empty name, such as an unset shell variable: it would mean every client.
             if (Collections.frequency(List.of(client != null, isPerClient, prefix != null), true)
                             != 1
@@ -98,9 +98,9 @@ final class QuotasCommand {
             description = "Lists the quotas, and how much of each is in use.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock quotas list --json")
-    int list(@Mixin Cluster cluster, @Mixin Output output) throws InterruptedException {
+    int list(@Mixin ClusterOptions cluster, @Mixin Output output) throws InterruptedException {
         String secret = cluster.adminSecret();
-        try (LeaderCalls leader = cluster.leader()) {
+        try (LeaderCalls leader = cluster.openLeaderCalls()) {
             QuotaList quotas = read(leader, secret);
             output.print(quotas.json(), quotas.table());
         }
@@ -116,7 +116,7 @@ final class QuotasCommand {
                 "  raft-lock quotas set waiters 200 --prefix orders/"
             })
     int set(
-            @Mixin Cluster cluster,
+            @Mixin ClusterOptions cluster,
             @Mixin Output output,
             @Mixin QuotaSelector selector,
             @Parameters(
@@ -131,12 +131,12 @@ final class QuotasCommand {
                     "found a limit of %d, expected 0 to %d: for no limit, use \"raft-lock quotas remove\""
                             .formatted(limit, Quota.UNLIMITED - 1));
         }
-        Quota quota = selector.of(limit);
+        Quota quota = selector.withLimit(limit);
         String secret = cluster.adminSecret();
-        try (LeaderCalls leader = cluster.leader()) {
+        try (LeaderCalls leader = cluster.openLeaderCalls()) {
             leader.ask(new Request.SetQuota(secret, quota), Response.Done.class);
             if (selector.client != null) {
-                warnIfUnknown(selector.client, UserList.read(leader, secret).users(), output);
+                warnIfUnknownUser(selector.client, UserList.read(leader, secret).users(), output);
             }
             QuotaList updatedQuotas = read(leader, secret).matching(quota);
             output.print(updatedQuotas.json(), updatedQuotas.table());
@@ -149,11 +149,11 @@ final class QuotasCommand {
             description = "Removes a quota, if there is one.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock quotas remove locks --client billing")
-    int remove(@Mixin Cluster cluster, @Mixin Output output, @Mixin QuotaSelector selector)
+    int remove(@Mixin ClusterOptions cluster, @Mixin Output output, @Mixin QuotaSelector selector)
             throws InterruptedException {
-        Quota unlimitedQuota = selector.of(Quota.UNLIMITED);
+        Quota unlimitedQuota = selector.withLimit(Quota.UNLIMITED);
         String secret = cluster.adminSecret();
-        try (LeaderCalls leader = cluster.leader()) {
+        try (LeaderCalls leader = cluster.openLeaderCalls()) {
             boolean wasSet = !read(leader, secret).matching(unlimitedQuota).quotas().isEmpty();
             leader.ask(new Request.SetQuota(secret, unlimitedQuota), Response.Done.class);
             output.print(
@@ -171,7 +171,7 @@ final class QuotasCommand {
      * Warns if no user has this name. In a cluster without users, clients choose their own names,
      * so there is nothing to check.
      */
-    private static void warnIfUnknown(String name, List<Response.User> users, Output output) {
+    private static void warnIfUnknownUser(String name, List<Response.User> users, Output output) {
         if (!users.isEmpty() && users.stream().noneMatch(user -> user.name().equals(name))) {
             output.warn(
                     ("there is no user %s, so this quota applies only to clients with that name"

@@ -28,7 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Creates a new cluster from the disk of one node, when a majority of the old one is lost. */
+/** Creates a new cluster from the disk of one node, when a majority of the old cluster's members is lost. */
 @Command(
         name = "recover",
         description = {
@@ -48,41 +48,41 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        FoundingOptions founding = Objects.requireNonNull(options);
-        NodeConfig node = founding.load();
-        ServerConfig config = node.server();
+        FoundingOptions foundingOptions = Objects.requireNonNull(options);
+        NodeConfig nodeConfig = foundingOptions.loadConfig();
+        ServerConfig config = nodeConfig.server();
         if (!Files.exists(config.dataDir())) {
-            throw noData(config);
+            throw noDataError(config);
         }
-        try (Founder founder = Founder.open(node)) {
+        try (Founder founder = Founder.open(nodeConfig)) {
             if (FoundingOptions.reportIfResumed(config, founder, output)) {
                 return ExitCode.OK;
             }
             if (!founder.hasData()) {
-                throw noData(config);
+                throw noDataError(config);
             }
-            founding.requireNoneRunning(node, output);
+            foundingOptions.requireNoneRunning(nodeConfig, output);
             SavedState savedState = founder.read();
-            FoundingOptions.Copy copy =
-                    new FoundingOptions.Copy(
+            FoundingOptions.SurvivingState survivingState =
+                    new FoundingOptions.SurvivingState(
                             savedState.state(),
                             savedState.state().highestToken(),
                             savedState.lastWritten());
-            long epochBase = founding.epochBase(copy);
-            long graceMillis = founding.graceMillis(founder, copy);
-            describe(config, savedState, output.prose());
-            FoundingOptions.printContents(copy, graceMillis, output);
+            long epochBase = foundingOptions.epochBase(survivingState);
+            long graceMillis = foundingOptions.graceMillis(founder, survivingState);
+            printSavedState(config, savedState, output.messageWriter());
+            FoundingOptions.printContents(survivingState, graceMillis, output);
             if (!skipsConfirmation) {
-                confirm(node, founding);
+                confirm(nodeConfig, foundingOptions);
             }
-            FoundingOptions.createCluster(config, founder, copy, epochBase, graceMillis, output);
+            FoundingOptions.createCluster(config, founder, survivingState, epochBase, graceMillis, output);
             return ExitCode.OK;
         } catch (BackupException | NodeStartException refused) {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));
         }
     }
 
-    private static CommandException noData(ServerConfig config) {
+    private static CommandException noDataError(ServerConfig config) {
         return new CommandException(
                 ExitCode.CANNOT_START,
                 ("data directory %s has no data to recover: use the directory of a node that was a"
@@ -90,7 +90,7 @@ final class RecoverCommand implements Callable<Integer> {
                         .formatted(config.dataDir()));
     }
 
-    private static void describe(ServerConfig config, SavedState savedState, PrintWriter out) {
+    private static void printSavedState(ServerConfig config, SavedState savedState, PrintWriter out) {
         out.printf("node        %s of cluster %s%n", config.nodeId(), config.cluster());
         out.printf("data        %s%n", config.dataDir());
         out.printf("last wrote  %s%n", savedState.lastWritten());
@@ -117,13 +117,13 @@ final class RecoverCommand implements Callable<Integer> {
         out.flush();
     }
 
-    private void confirm(NodeConfig node, FoundingOptions founding) throws NodeStartException {
-        if (!isConfirmed(node.server().cluster())) {
+    private void confirm(NodeConfig nodeConfig, FoundingOptions foundingOptions) throws NodeStartException {
+        if (!isConfirmed(nodeConfig.server().cluster())) {
             throw new CommandException(
                     ExitCode.CANNOT_START, "not confirmed, so nothing was changed");
         }
         // A node may have been started while the prompt was waiting.
-        founding.requireNoneRunning(node, GroupSetup.census(node));
+        foundingOptions.requireNoneRunning(nodeConfig, GroupSetup.census(nodeConfig));
     }
 
     private boolean isConfirmed(String cluster) {

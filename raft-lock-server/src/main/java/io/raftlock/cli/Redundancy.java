@@ -10,32 +10,33 @@ import java.util.stream.Collectors;
 /**
  * Checks that a node has caught up with the leader, and that the cluster can lose one more node.
  *
- * @param before an earlier report, which sets the applied index to reach
- * @param now a later report, in which a node must have reached that index
+ * @param previousReport an earlier report, which sets the applied index to reach
+ * @param currentReport a later report, in which a node must have reached that index
  */
-record Redundancy(StatusReport before, StatusReport now) {
+record Redundancy(StatusReport previousReport, StatusReport currentReport) {
 
     /** Returns why it is not yet safe to restart the next node, or empty if it is safe. */
-    Optional<String> obstacle(Answer node) {
-        if (now.leader().isEmpty()) {
-            return Optional.of(now.split().map(Split::text).orElse("there is no leader"));
+    Optional<String> obstacle(NodeAnswer node) {
+        if (currentReport.leader().isEmpty()) {
+            return Optional.of(currentReport.split().map(ClusterSplit::text).orElse("there is no leader"));
         }
-        return problem(node)
+        return whyNotCounted(node)
                 .map(why -> "%s %s".formatted(node.label(), why))
                 .or(this::majorityRisk);
     }
 
+/** Returns why losing one more node would cost the majority. Empty if it would not, or if the cluster has only one node. */
     private Optional<String> majorityRisk() {
-        List<Answer> members = now.answers().stream().filter(this::isMember).toList();
-        int size = sizeOfCluster(members);
+        List<NodeAnswer> members = currentReport.answers().stream().filter(this::isMember).toList();
+        int size = clusterSize(members);
         int majority = size / 2 + 1;
-        long caughtUpCount = members.stream().filter(node -> problem(node).isEmpty()).count();
+        long caughtUpCount = members.stream().filter(node -> whyNotCounted(node).isEmpty()).count();
         if (size == 1 || caughtUpCount > majority) {
             return Optional.empty();
         }
         List<String> problems = new ArrayList<>();
-        for (Answer member : members) {
-            problem(member).ifPresent(why -> problems.add(member.label() + " " + why));
+        for (NodeAnswer member : members) {
+            whyNotCounted(member).ifPresent(why -> problems.add(member.label() + " " + why));
         }
         if (members.size() < size) {
             problems.add("%d members were not asked".formatted(size - members.size()));
@@ -49,35 +50,35 @@ record Redundancy(StatusReport before, StatusReport now) {
      * Returns the cluster size. It includes joining members, so that no node is stopped while the
      * cluster is growing.
      */
-    private int sizeOfCluster(List<Answer> members) {
-        return now.membership()
+    private int clusterSize(List<NodeAnswer> members) {
+        return currentReport.membership()
                 .replicated()
                 .map(replicated -> replicated.ids().size())
-                .orElse(Math.max(members.size(), now.membership().inLeaderLog().size()));
+                .orElse(Math.max(members.size(), currentReport.membership().addressesInLeaderLog().size()));
     }
 
-    private boolean isMember(Answer node) {
-        return now.membership().includes(node).orElse(true);
+    private boolean isMember(NodeAnswer node) {
+        return currentReport.membership().includes(node).orElse(true);
     }
 
     /** Returns why the node does not count toward a majority; empty if it does. */
-    private Optional<String> problem(Answer node) {
+    private Optional<String> whyNotCounted(NodeAnswer node) {
         if (!isMember(node)) {
             return Optional.of("is not a member");
         }
-        if (node instanceof Answer.Down down) {
+        if (node instanceof NodeAnswer.Down down) {
             return Optional.of("does not answer (%s)".formatted(down.why()));
         }
-        Optional<MemberState> state = now.membership().stateOf(node);
+        Optional<MemberState> state = currentReport.membership().stateOf(node);
         if (state.isPresent() && state.get() != MemberState.VOTER) {
             return Optional.of("is %s".formatted(state.get()));
         }
-        if (now.health()
+        if (currentReport.health()
                 .filter(health -> health.progress().behind().contains(node.name()))
                 .isPresent()) {
             return Optional.of("is stalled or far behind");
         }
-        long appliedIndex = ((Answer.Up) node).appliedIndex();
+        long appliedIndex = ((NodeAnswer.Up) node).appliedIndex();
         return appliedIndex >= targetAppliedIndex()
                 ? Optional.empty()
                 : Optional.of(
@@ -90,10 +91,10 @@ record Redundancy(StatusReport before, StatusReport now) {
      * their indexes may belong to another cluster's log.
      */
     private long targetAppliedIndex() {
-        return before.answers().stream()
+        return previousReport.answers().stream()
                 .filter(this::isMember)
-                .filter(Answer.Up.class::isInstance)
-                .mapToLong(node -> ((Answer.Up) node).appliedIndex())
+                .filter(NodeAnswer.Up.class::isInstance)
+                .mapToLong(node -> ((NodeAnswer.Up) node).appliedIndex())
                 .max()
                 .orElse(0);
     }

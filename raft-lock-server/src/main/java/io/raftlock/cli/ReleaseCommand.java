@@ -40,7 +40,7 @@ final class ReleaseCommand extends LeaderCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /**
-     * How long to wait by default after the revocation grace period. An unresponsive client keeps a
+     * How long to wait by default after the revocation grace period ({@code --grace}). An unresponsive client keeps a
      * cached lock until its session ends.
      */
     private static final Duration DEFAULT_EXTRA_WAIT = Duration.ofMinutes(1);
@@ -116,26 +116,27 @@ final class ReleaseCommand extends LeaderCommand {
         String checkedReason =
                 requireMaxBytes("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
         String secret = cluster.adminSecretIfAny();
-        LockView before = LockView.ask(leader, secret, name);
+        LockView initialView = LockView.fetch(leader, secret, name);
         if (!isForced) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    before.summaryLine() + "; nothing was changed: add --force to release it");
+                    initialView.summaryLine() + "; nothing was changed: add --force to release it");
         }
-        List<Hold> holds = selectHolds(before);
-        // Never send --token 0: it matches no hold, but in a request 0 means all holds.
-        if (holds.isEmpty() && hasUnlistedHolders(before) && (token == null || token != 0)) {
+        List<Hold> holds = selectHolds(initialView);
+        // The selected hold may be missing because the leader truncated the list of holders.
+        // Exclude --token 0: it matches no hold, but in a request 0 means all holds.
+        if (holds.isEmpty() && hasUnlistedHolders(initialView) && (token == null || token != 0)) {
             Request.ForceRelease request =
                     new Request.ForceRelease(
                             secret,
-                            before.lock().name(),
+                            initialView.lock().name(),
                             token == null ? 0 : token,
                             grace.toMillis(),
                             checkedReason);
-            return releaseUnlisted(leader, request, before);
+            return releaseUnlisted(leader, request, initialView);
         }
         if (holds.isEmpty()) {
-            print("unchanged", holds, before, "nothing to do");
+            print("unchanged", holds, initialView, "nothing to do");
             return ExitCode.OK;
         }
         // Release by token, so that a retried request cannot affect the next holder.
@@ -144,68 +145,62 @@ final class ReleaseCommand extends LeaderCommand {
                     leader,
                     new Request.ForceRelease(
                             secret,
-                            before.lock().name(),
+                            initialView.lock().name(),
                             holdToken,
                             grace.toMillis(),
                             checkedReason),
                     holds);
         }
-        Progress after =
-                awaitEnd(
+        Progress finalProgress =
+                awaitRelease(
                         () -> {
-                            LockView view = LockView.ask(leader, secret, name);
-                            return new Progress(view, !isHeld(view, holds));
+                            LockView view = LockView.fetch(leader, secret, name);
+                            return new Progress(view, !isAnyHeld(view, holds));
                         });
-        if (after.isReleased() && token == null && hasUnlistedHolders(before)) {
+        if (finalProgress.isReleased() && token == null && hasUnlistedHolders(initialView)) {
             print(
                     "unfinished",
                     holds,
-                    after.view(),
+                    finalProgress.view(),
                     "released the oldest holds; repeat this for the others");
             return ExitCode.NOT_FINISHED;
         }
-        return report(holds, after);
+        return report(holds, finalProgress);
     }
 
     /**
-     * Ends holds that the leader did not list because the lock has too many holders. Such holds are
-     * never cached, so they get a deadline, and they end when the cluster has committed their
-     * expiry.
+     * Ends holds that the leader did not list because the lock has too many holders. Clients never cache such holds, so the forced release gives each a deadline. A hold ends once the cluster has committed its expiry.
      */
-    private int releaseUnlisted(LeaderCalls leader, Request.ForceRelease request, LockView before)
+    private int releaseUnlisted(LeaderCalls leader, Request.ForceRelease request, LockView initialView)
             throws InterruptedException {
         Response answer = leader.ask(withSession(request));
         if (LeaderCalls.isRefused(answer, ErrorCode.NOT_HOLDER)) {
-            print("unchanged", List.of(), before, "nothing to do");
+            print("unchanged", List.of(), initialView, "nothing to do");
             return ExitCode.OK;
         }
         LeaderCalls.expect(answer, Response.Done.class);
         String secret = cluster.adminSecretIfAny();
-        long endMillis =
-                LockView.ask(leader, secret, name).clockMillis()
+        long deadlineMillis =
+                LockView.fetch(leader, secret, name).clockMillis()
                         + grace.toMillis()
                         + ProtocolLimits.FORCED_STOP_MILLIS;
-        return report(List.of(), awaitEnd(() -> checkUnlisted(leader, request, endMillis)));
+        return report(List.of(), awaitRelease(() -> checkUnlisted(leader, request, deadlineMillis)));
     }
 
-    private Progress checkUnlisted(LeaderCalls leader, Request.ForceRelease request, long endMillis)
+    private Progress checkUnlisted(LeaderCalls leader, Request.ForceRelease request, long deadlineMillis)
             throws InterruptedException {
-        LockView view = LockView.ask(leader, request.secret(), name);
-        if (view.isFree() || view.clockMillis() <= endMillis) {
+        LockView view = LockView.fetch(leader, request.secret(), name);
+        if (view.isFree() || view.clockMillis() <= deadlineMillis) {
             return new Progress(view, view.isFree());
         }
-        return isExpiryPending(leader, request, endMillis)
+        return isExpiryPending(leader, request, deadlineMillis)
                 ? new Progress(view, false)
-                : new Progress(LockView.ask(leader, request.secret(), name), true);
+                : new Progress(LockView.fetch(leader, request.secret(), name), true);
     }
 
-    /**
-     * Returns whether an unlisted hold has outlasted its deadline. A request with a token can be
-     * repeated to find out. Repeating a request without a token would also end later holds of the
-     * session.
-     */
+    /** Returns whether an unlisted hold still exists after its deadline. With a token, this repeats the release request, which is refused once the hold is gone. With only a session, it lists the session's locks instead, because a repeated request would also end the session's later holds. */
     private boolean isExpiryPending(
-            LeaderCalls leader, Request.ForceRelease request, long endMillis)
+            LeaderCalls leader, Request.ForceRelease request, long deadlineMillis)
             throws InterruptedException {
         if (token != null || session == null) {
             Response answer = leader.ask(withSession(request));
@@ -216,23 +211,23 @@ final class ReleaseCommand extends LeaderCommand {
         return LeaderCalls.expect(answer, Response.Waits.class).locks().stream()
                 .filter(lock -> lock.name().equals(request.name()))
                 .flatMap(lock -> lock.holders().stream())
-                .anyMatch(holder -> 0 < holder.untilMillis() && holder.untilMillis() <= endMillis);
+                .anyMatch(holder -> 0 < holder.untilMillis() && holder.untilMillis() <= deadlineMillis);
     }
 
     private Request withSession(Request.ForceRelease request) {
         return session == null ? request : new Request.ForceReleaseOfSession(request, session);
     }
 
-    private int report(List<Hold> holds, Progress after) {
-        if (!after.isReleased()) {
+    private int report(List<Hold> holds, Progress finalProgress) {
+        if (!finalProgress.isReleased()) {
             print(
                     "unfinished",
                     holds,
-                    after.view(),
+                    finalProgress.view(),
                     "not released yet, but the cluster continues with the release");
             return ExitCode.NOT_FINISHED;
         }
-        print("done", holds, after.view(), "released the hold");
+        print("done", holds, finalProgress.view(), "released the hold");
         return ExitCode.OK;
     }
 
@@ -240,7 +235,8 @@ final class ReleaseCommand extends LeaderCommand {
     private void release(LeaderCalls leader, Request.ForceRelease request, List<Hold> holds)
             throws InterruptedException {
         if (session == null) {
-            // Older clusters know only this request. Newer ones refuse it for a shared token.
+            // Try a plain ForceRelease first, since older clusters support nothing else. Newer
+            // clusters refuse it if several holds share the token.
             Response answer = leader.ask(request);
             if (token != null || !LeaderCalls.isRefused(answer, ErrorCode.CHANGE_REFUSED)) {
                 expectDoneOrNotHolder(answer);
@@ -289,10 +285,9 @@ final class ReleaseCommand extends LeaderCommand {
     }
 
     /**
-     * Whether any of these holds remains. A hold that has become a reservation keeps its token but
-     * not its session.
+     * Whether any of these holds remains. Reservations are matched by token alone, because a hold that becomes a reservation loses its session.
      */
-    private static boolean isHeld(LockView view, List<Hold> holds) {
+    private static boolean isAnyHeld(LockView view, List<Hold> holds) {
         List<Long> tokens = tokens(holds);
         return view.lock().holders().stream()
                 .anyMatch(
@@ -302,7 +297,7 @@ final class ReleaseCommand extends LeaderCommand {
                                         : holds.contains(Hold.of(holder)));
     }
 
-    private Progress awaitEnd(ReleaseCheck check) throws InterruptedException {
+    private Progress awaitRelease(ReleaseCheck check) throws InterruptedException {
         Duration limit = wait == null ? grace.plus(DEFAULT_EXTRA_WAIT) : wait;
         ProgressLines progress = new ProgressLines(output.err(), Duration.ofSeconds(5));
         long startNanos = System.nanoTime();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The replicated membership, with all addresses. While a member's disk or addresses are being
+ * The membership in the cluster's replicated state, with each member's raft and client addresses. While a member's disk or addresses are being
  * changed, the member appears twice: the old entry, then the new one.
  */
 record ReplicatedMembers(long version, List<Member> entries) {
@@ -23,13 +23,13 @@ record ReplicatedMembers(long version, List<Member> entries) {
     /**
      * Returns the newest membership that any node reported, or empty if the cluster does not
      * replicate it yet. Ties go to the leader, because only the leader knows which members are
-     * {@link MemberState#AWAITED}.
+     * {@link MemberState#AWAITED}, that is, yet to be started with a new disk or new addresses.
      */
-    static Optional<ReplicatedMembers> newest(List<Answer> answers) {
+    static Optional<ReplicatedMembers> newest(List<NodeAnswer> answers) {
         return answers.stream()
-                .filter(Answer.Up.class::isInstance)
-                .map(Answer.Up.class::cast)
-                .sorted(Comparator.comparing(Answer.Up::leads).reversed())
+                .filter(NodeAnswer.Up.class::isInstance)
+                .map(NodeAnswer.Up.class::cast)
+                .sorted(Comparator.comparing(NodeAnswer.Up::claimsLeadership).reversed())
                 .flatMap(node -> node.membership().stream())
                 .filter(membership -> membership.version() > 0)
                 .reduce((best, next) -> next.version() > best.version() ? next : best)
@@ -70,8 +70,8 @@ record ReplicatedMembers(long version, List<Member> entries) {
     }
 
     /** Returns the entry of the node that was asked, if it is a member. */
-    Optional<Member> entryOf(Answer node) {
-        return entries.stream().filter(entry -> isSame(entry.addresses(), node)).findFirst();
+    Optional<Member> entryOf(NodeAnswer node) {
+        return entries.stream().filter(entry -> isSameNode(entry.addresses(), node)).findFirst();
     }
 
     /**
@@ -79,8 +79,8 @@ record ReplicatedMembers(long version, List<Member> entries) {
      * address, because it may have been reached at an address other than the advertised one. Any
      * other node is matched by the address that was queried.
      */
-    private boolean isSame(MemberAddresses member, Answer node) {
-        if (node instanceof Answer.Up up) {
+    private boolean isSameNode(MemberAddresses member, NodeAnswer node) {
+        if (node instanceof NodeAnswer.Up up) {
             return member.id().equals(node.name())
                     && (node.raftAddress().isEmpty()
                             || member.raft().equals(node.raftAddress())
@@ -90,10 +90,9 @@ record ReplicatedMembers(long version, List<Member> entries) {
     }
 
     /**
-     * Whether the node's id and raft address came from different members, as can happen behind a
-     * load balancer.
+     * Whether the node's id and raft address came from different members, as can happen when a load balancer routes the two queries to different nodes.
      */
-    private boolean isBehindLoadBalancer(Answer.Up node) {
+    private boolean isBehindLoadBalancer(NodeAnswer.Up node) {
         return !node.isNotStarted()
                 && entries.stream()
                         .map(Member::addresses)
@@ -104,17 +103,17 @@ record ReplicatedMembers(long version, List<Member> entries) {
     }
 
     /** Returns the endpoints of the members that have not been queried yet. */
-    List<Endpoint> unqueried(List<Answer> answers) {
+    List<Endpoint> unqueriedEndpoints(List<NodeAnswer> answers) {
         return entries.stream()
-                .filter(entry -> answers.stream().noneMatch(node -> wasAsked(entry, node)))
+                .filter(entry -> answers.stream().noneMatch(node -> wasQueried(entry, node)))
                 .map(Member::addresses)
                 .map(member -> new Endpoint(member.id(), clientAddress(member), member.raft()))
                 .distinct()
                 .toList();
     }
 
-    private boolean wasAsked(Member entry, Answer node) {
-        return isSame(entry.addresses(), node)
+    private boolean wasQueried(Member entry, NodeAnswer node) {
+        return isSameNode(entry.addresses(), node)
                 || clientAddress(entry.addresses()).equals(node.endpoint().address());
     }
 

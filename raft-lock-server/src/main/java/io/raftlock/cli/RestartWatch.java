@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects a node's restart by a change in its start time. A node too old to report its start time
- * has restarted if an earlier connection has closed and it responds on a new one. Neither method
+ * Detects a node's restart by a change in its start time. Older versions do not report a start time; such a node counts as restarted once the initial connection has closed and the node responds on a new one. Neither check
  * has to observe the node while it is down. Owned by one thread.
  */
 final class RestartWatch {
@@ -22,19 +21,19 @@ final class RestartWatch {
     private final HostPort address;
 
     /**
-     * The initial contact, or empty if the node was down. The contact's connection is closed
+     * The observation made at construction, or empty if the node was down. Its connection is closed
      * together with {@link #calls}.
      */
-    private final Optional<Contact> initialContact;
+    private final Optional<Observation> initialObservation;
 
     /** An open connection, and the node's start time unless the node is too old to report it. */
-    private record Contact(Connection connection, Optional<Long> started) {}
+    private record Observation(Connection connection, Optional<Long> startMillis) {}
 
-    RestartWatch(NodeCalls calls, Answer node) {
+    RestartWatch(NodeCalls calls, NodeAnswer node) {
         this.calls = calls;
         address = node.endpoint().address();
-        initialContact = contact();
-        if (initialContact.isEmpty() && node instanceof Answer.Up) {
+        initialObservation = observe();
+        if (initialObservation.isEmpty() && node instanceof NodeAnswer.Up) {
             throw new CommandException(
                     ExitCode.NOT_REDUNDANT,
                     node.label() + " has stopped answering: see its log, and try again");
@@ -44,31 +43,32 @@ final class RestartWatch {
     boolean hasRestarted() {
         // Read this first: only a response after the old connection closed proves a new process.
         boolean isOldConnectionClosed =
-                initialContact.filter(old -> old.connection().isOpen()).isEmpty();
-        Optional<Contact> newContact = contact();
-        if (newContact.isEmpty()) {
+                initialObservation.filter(old -> old.connection().isOpen()).isEmpty();
+        Optional<Observation> newObservation = observe();
+        if (newObservation.isEmpty()) {
             return false;
         }
-        newContact.get().connection().close();
-        Optional<Long> initialStartMillis = initialContact.flatMap(Contact::started);
-        if (initialStartMillis.isPresent() || newContact.get().started().isPresent()) {
-            return !initialStartMillis.equals(newContact.get().started());
+        newObservation.get().connection().close();
+        Optional<Long> initialStartMillis = initialObservation.flatMap(Observation::startMillis);
+        if (initialStartMillis.isPresent() || newObservation.get().startMillis().isPresent()) {
+            return !initialStartMillis.equals(newObservation.get().startMillis());
         }
-        // The ping keeps the connection from idling out, and makes a rebooted host reset it.
-        initialContact.ifPresent(old -> old.connection().ask(new Request.Status()));
+        // Sending a request prevents an idle timeout, and makes a rebooted host reset the
+        // connection.
+        initialObservation.ifPresent(old -> old.connection().ask(new Request.Status()));
         return isOldConnectionClosed;
     }
 
-    private Optional<Contact> contact() {
-        return calls.connect(address, TIMEOUT).flatMap(RestartWatch::describe);
+    private Optional<Observation> observe() {
+        return calls.connect(address, TIMEOUT).flatMap(RestartWatch::queryStartTime);
     }
 
-    private static Optional<Contact> describe(Connection connection) {
+    private static Optional<Observation> queryStartTime(Connection connection) {
         Request request = new Request.DescribeNode();
         if (!connection.conversation().understands(request)) {
-            return Optional.of(new Contact(connection, Optional.empty()));
+            return Optional.of(new Observation(connection, Optional.empty()));
         }
-        Optional<Long> started =
+        Optional<Long> startMillis =
                 connection
                         .ask(request)
                         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -76,10 +76,10 @@ final class RestartWatch {
                         .join()
                         .filter(Response.NodeInfo.class::isInstance)
                         .map(answer -> ((Response.NodeInfo) answer).startedEpochMillis());
-        if (started.isEmpty()) {
+        if (startMillis.isEmpty()) {
             connection.close();
             return Optional.empty();
         }
-        return Optional.of(new Contact(connection, started));
+        return Optional.of(new Observation(connection, startMillis));
     }
 }

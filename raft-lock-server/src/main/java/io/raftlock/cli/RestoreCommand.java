@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 
-/** Creates a new cluster from a backup, when all disks of the old one are lost. */
+/** Creates a new cluster from a backup, when all disks of the old cluster are lost. */
 @Command(
         name = "restore",
         description = {
@@ -47,29 +47,29 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        FoundingOptions founding = Objects.requireNonNull(options);
-        NodeConfig node = founding.load();
-        ServerConfig config = node.server();
+        FoundingOptions foundingOptions = Objects.requireNonNull(options);
+        NodeConfig nodeConfig = foundingOptions.loadConfig();
+        ServerConfig config = nodeConfig.server();
         try {
             Backup backup = read(config);
-            FoundingOptions.Copy copy =
-                    new FoundingOptions.Copy(backup.state(), backup.highestToken(), backup.taken());
-            long epochBase = founding.epochBase(copy);
-            try (Founder founder = Founder.open(node)) {
+            FoundingOptions.SurvivingState survivingState =
+                    new FoundingOptions.SurvivingState(backup.state(), backup.highestToken(), backup.taken());
+            long epochBase = foundingOptions.epochBase(survivingState);
+            try (Founder founder = Founder.open(nodeConfig)) {
 
                 if (FoundingOptions.reportIfResumed(config, founder, output)) {
                     return ExitCode.OK;
                 }
                 requireEmpty(founder, config);
-                long graceMillis = founding.graceMillis(founder, copy);
-                founding.requireNoneRunning(node, output);
+                long graceMillis = foundingOptions.graceMillis(founder, survivingState);
+                foundingOptions.requireNoneRunning(nodeConfig, output);
                 if (!ignoresBackupMembers) {
-                    founding.requireNoneRunning(node, backup.state(), output);
+                    foundingOptions.requireNoneRunning(nodeConfig, backup.state(), output);
                 }
-                output.prose().printf("The backup was taken at %s.%n", backup.taken());
-                FoundingOptions.printContents(copy, graceMillis, output);
+                output.messageWriter().printf("The backup was taken at %s.%n", backup.taken());
+                FoundingOptions.printContents(survivingState, graceMillis, output);
                 FoundingOptions.createCluster(
-                        config, founder, copy, epochBase, graceMillis, output);
+                        config, founder, survivingState, epochBase, graceMillis, output);
                 return ExitCode.OK;
             }
         } catch (BackupException | NodeStartException refused) {

@@ -60,8 +60,8 @@ final class RestoredContents {
     }
 
     /** Describes which holders may outlast the restore grace period. */
-    String notCoveredBy(long graceMillis) {
-        long longestMillis =
+    String gracePeriodWarning(long graceMillis) {
+        long longestReservationMillis =
                 snapshot.locks().stream()
                         .flatMap(lock -> lock.holds().stream())
                         .filter(hold -> hold.isReservation() && hold.deadlineMillis() > 0)
@@ -71,9 +71,9 @@ final class RestoredContents {
         return "The grace period of %s does not cover longer session TTLs or detached holds (such as ShedLock's) that began after this copy%s. If applications use any, choose a longer period with --grace, or wait that long before you start the node."
                 .formatted(
                         DurationText.format(Duration.ofMillis(graceMillis)),
-                        longestMillis > graceMillis
+                        longestReservationMillis > graceMillis
                                 ? ", and the copy has a detached hold of "
-                                        + LockText.time(longestMillis)
+                                        + LockText.duration(longestReservationMillis)
                                 : "");
     }
 
@@ -98,11 +98,12 @@ final class RestoredContents {
     }
 
     private static String text(LockRecord reservation) {
+        // In the restored state, a deadline is the time remaining; 0 means that there is none.
         long leftMillis = reservation.hold().deadlineMillis();
         return "%s (taken %s)"
                 .formatted(
                         LockText.name(reservation.name()),
-                        leftMillis == 0 ? "without an expiry" : "for " + LockText.time(leftMillis));
+                        leftMillis == 0 ? "without an expiry" : "for " + LockText.duration(leftMillis));
     }
 
     private static String text(LatchRecord latch) {

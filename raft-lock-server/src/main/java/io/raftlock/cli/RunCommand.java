@@ -49,7 +49,7 @@ import java.util.concurrent.Callable;
         },
         mixinStandardHelpOptions = true)
 final class RunCommand implements Callable<Integer> {
-    /** Long enough for several elections. */
+    /** The client's request timeout, which is long enough for several elections. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
     /** The minimum session TTL. A tenth of the TTL is reserved for killed processes to exit. */
@@ -59,7 +59,7 @@ final class RunCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
-    @Mixin private @Nullable Cluster cluster;
+    @Mixin private @Nullable ClusterOptions cluster;
 
     @Parameters(
             index = "0",
@@ -138,6 +138,7 @@ final class RunCommand implements Callable<Integer> {
         validateOptions(commandLine.getParseResult().originalArgs());
         RunListener report = new RunReport(name, isJson, isQuiet, commandLine.getErr());
         try (JobControl control = JobControl.open()) {
+            // Unless the arguments reach the command byte for byte, they must be valid text.
             if (!control.keepsArguments()) {
                 command.forEach(RunCommand::requireDecoded);
             }
@@ -157,16 +158,16 @@ final class RunCommand implements Callable<Integer> {
         }
     }
 
-    private int run(Cluster nodes, JobControl control, RunListener report)
+    private int run(ClusterOptions clusterOptions, JobControl control, RunListener report)
             throws IOException, InterruptedException {
         try (RaftLockClient client =
-                nodes.client()
+                clusterOptions.clientBuilder()
                         .clientName("raft-lock run")
                         .sessionTtl(ttl)
                         .requestTimeout(REQUEST_TIMEOUT)
                         .build()) {
-            Wanted lock = mode.of(client, name, options());
-            nodes.checkEncryption(client);
+            Wanted lock = mode.selectLock(client, name, options());
+            clusterOptions.checkEncryption(client);
             return new LockedRun(lock, ttl, conflictCode, control, report)
                     .run(command, isNonblocking ? Duration.ZERO : wait);
         }

@@ -98,6 +98,7 @@ final class ServerCommand implements Callable<Integer> {
         Consumer<String> report = text -> commandLine.getErr().println("raft-lock: " + text);
         ConfigLoader loader = ConfigLoader.of(config);
         loader.misspelt(System.getenv().keySet()).forEach(report);
+        // These are unquoted values that YAML would parse as an alias, anchor or tag.
         if (!loader.misreadValues().isEmpty()) {
             loader.misreadValues().forEach(report);
             return ExitCode.CANNOT_START;
@@ -117,8 +118,7 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /**
-     * Ignores SIGHUP. Rotation hooks send SIGHUP to make a daemon reload its files, which a node
-     * does by itself. This uses reflection because the compiler's warning about {@code sun.misc}
+     * Ignores SIGHUP. Tools that rotate a daemon's files send SIGHUP to make it reload them, but a node needs no signal to do so. This uses reflection because the compiler's warning about {@code sun.misc}
      * cannot be suppressed.
      */
     private static void ignoreHangup() {
@@ -170,7 +170,7 @@ final class ServerCommand implements Callable<Integer> {
 
     /**
      * Halts the process, because after a fatal error even an orderly shutdown is unsafe. A node
-     * that was merely removed shuts down normally.
+     * that was merely removed from the cluster shuts down normally.
      */
     private void onFatalError(String message, Throwable cause) {
         if (cause instanceof NodeRemovedException) {
@@ -192,8 +192,7 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /**
-     * Stops the node and halts the process. After a signal, the exit code is 0 rather than the
-     * signal's.
+     * Stops the node and halts the process. After a signal, the exit code is 0 rather than the usual 128 plus the signal number.
      */
     private void stop() {
         RaftLockServer node = runningNode.get();

@@ -52,10 +52,10 @@ final class SessionsCommand extends LeaderCommand {
         return List.of(
                 session.id().toString(),
                 PrintableText.quoted(session.user()),
-                LockText.time(session.ttlMillis()),
+                LockText.duration(session.ttlMillis()),
                 session.silentMillis() == SessionSummary.NOT_HEARD
                         ? LockText.NONE
-                        : LockText.time(session.silentMillis()),
+                        : LockText.duration(session.silentMillis()),
                 Integer.toString(session.holds()),
                 Integer.toString(session.waits()),
                 LockText.client(session.client()));

@@ -15,7 +15,7 @@ import java.util.List;
 final class StandardStreams {
     private StandardStreams() {}
 
-    /** Whether the argument stands for the standard input or output. */
+    /** Whether the argument is {@code -}, which stands for the standard input or output. */
     static boolean isDash(Path file) {
         return file.toString().equals("-");
     }

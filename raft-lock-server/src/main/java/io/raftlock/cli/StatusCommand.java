@@ -34,7 +34,7 @@ final class StatusCommand implements Callable<Integer> {
 
     @Mixin private Output output = new Output();
 
-    @Mixin private @Nullable Targets targets;
+    @Mixin private @Nullable ConnectionOptions targets;
 
     @Option(
             names = "--wait",
@@ -56,13 +56,13 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Targets nodes = Objects.requireNonNull(targets);
-        List<Endpoint> endpoints = nodes.resolve();
-        try (StatusProbe probe = new StatusProbe(nodes.calls())) {
+        ConnectionOptions connectionOptions = Objects.requireNonNull(targets);
+        List<Endpoint> endpoints = connectionOptions.resolve();
+        try (StatusProbe probe = new StatusProbe(connectionOptions.calls())) {
             StatusReport report = pollForLeader(probe, endpoints);
-            Map<String, String> exposures = probe.exposures(report);
-            output.print(StatusJson.render(report, exposures), StatusText.render(report));
-            exposures.forEach(this::warn);
+            Map<String, String> securityWarnings = probe.securityWarnings(report);
+            output.print(StatusJson.render(report, securityWarnings), StatusText.render(report));
+            securityWarnings.forEach(this::warn);
             return exitCode(report);
         }
     }
@@ -71,7 +71,7 @@ final class StatusCommand implements Callable<Integer> {
         if (report.split().isPresent()) {
             return ExitCode.MEMBERS_DIFFER;
         }
-        if (!report.differences().isEmpty()) {
+        if (!report.replicaDifferences().isEmpty()) {
             return ExitCode.REPLICAS_DIFFER;
         }
         if (report.leader().isEmpty()) {
@@ -81,8 +81,8 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     /** Warns on standard error, because scripts parse standard output. */
-    private void warn(String node, String exposure) {
-        output.err().printf("insecure: %s %s: see docs/security.md%n", node, exposure);
+    private void warn(String node, String warning) {
+        output.err().printf("insecure: %s %s: see docs/security.md%n", node, warning);
     }
 
     private StatusReport pollForLeader(StatusProbe probe, List<Endpoint> endpoints)

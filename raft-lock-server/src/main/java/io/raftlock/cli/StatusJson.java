@@ -13,21 +13,21 @@ final class StatusJson {
 
     private StatusJson() {}
 
-    static ObjectNode render(StatusReport report, Map<String, String> exposures) {
+    static ObjectNode render(StatusReport report, Map<String, String> securityWarnings) {
         ObjectNode root = JsonText.object();
-        LoggedMembers membership = report.membership();
+        RaftMembership membership = report.membership();
         root.put("leader", report.leader().map(Leader::id).orElse(null));
-        for (Answer answer : report.answers()) {
+        for (NodeAnswer answer : report.answers()) {
             ObjectNode node = root.withArray("nodes").addObject();
             write(answer, node);
-            if (exposures.containsKey(answer.name())) {
-                node.put("insecure", exposures.get(answer.name()));
+            if (securityWarnings.containsKey(answer.name())) {
+                node.put("insecure", securityWarnings.get(answer.name()));
             }
             membership.includes(answer).ifPresent(isMember -> node.put("member", isMember));
             membership.stateOf(answer).ifPresent(state -> node.put("state", state.name()));
         }
-        membership.inLeaderLog().forEach(root.putArray("members")::add);
-        report.differences().forEach(root.putArray("differences")::add);
+        membership.addressesInLeaderLog().forEach(root.putArray("members")::add);
+        report.replicaDifferences().forEach(root.putArray("differences")::add);
         report.split().ifPresent(split -> write(split, root));
         root.put("canGrant", report.canGrant().orElse(null));
         report.health().ifPresent(health -> write(health, root));
@@ -41,24 +41,24 @@ final class StatusJson {
         health.warnings().forEach(root.putArray("warnings")::add);
     }
 
-    private static void write(Split split, ObjectNode root) {
+    private static void write(ClusterSplit split, ObjectNode root) {
         root.withArray("differences").add(split.text());
-        for (List<Answer.Up> nodes : split.clusters()) {
+        for (List<NodeAnswer.Up> nodes : split.clusters()) {
             ObjectNode cluster = root.withArray("clusters").addObject();
-            cluster.put("id", Split.id(nodes).orElse(null));
-            nodes.stream().map(Answer::name).forEach(cluster.putArray("nodes")::add);
+            cluster.put("id", ClusterSplit.id(nodes).orElse(null));
+            nodes.stream().map(NodeAnswer::name).forEach(cluster.putArray("nodes")::add);
         }
     }
 
-    private static void write(Answer answer, ObjectNode node) {
+    private static void write(NodeAnswer answer, ObjectNode node) {
         node.put("address", answer.endpoint().address().toString());
-        if (answer instanceof Answer.Down down) {
+        if (answer instanceof NodeAnswer.Down down) {
             node.put("reachable", false);
             node.put("id", answer.endpoint().name());
             node.put("problem", down.why());
             return;
         }
-        Answer.Up up = (Answer.Up) answer;
+        NodeAnswer.Up up = (NodeAnswer.Up) answer;
         NodeStatus status = up.status();
         node.put("reachable", true);
         node.put("id", status.nodeId());
@@ -76,6 +76,6 @@ final class StatusJson {
         up.info()
                 .ifPresent(
                         info -> node.put("version", info.version()).put("format", info.format()));
-        up.started().ifPresent(time -> node.put("started", time.toString()));
+        up.startTime().ifPresent(time -> node.put("started", time.toString()));
     }
 }

@@ -21,7 +21,7 @@ final class StatusProbe implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeCalls calls;
-    private boolean hasAsked;
+    private boolean isFirstRoundDone;
 
     /** Creates a probe that takes ownership of {@code calls}. */
     StatusProbe(NodeCalls calls) {
@@ -36,17 +36,17 @@ final class StatusProbe implements AutoCloseable {
      */
     StatusReport ask(List<Endpoint> endpoints) {
         StatusReport report = askWithStartupRetry(endpoints);
-        if (report.up().isEmpty()) {
-            for (Answer node : report.answers()) {
-                if (node instanceof Answer.Down down && down.why().equals(TlsRequired.REASON)) {
-                    throw TlsRequired.at(down.endpoint().address());
+        if (report.nodeStatuses().isEmpty()) {
+            for (NodeAnswer node : report.answers()) {
+                if (node instanceof NodeAnswer.Down down && down.why().equals(TlsRequired.REASON)) {
+                    throw TlsRequired.errorFor(down.endpoint().address());
                 }
             }
         }
-        List<Endpoint> unqueried = report.unqueried();
-        while (!unqueried.isEmpty()) {
-            report = report.with(askAll(unqueried));
-            unqueried = report.unqueried();
+        List<Endpoint> unqueriedEndpoints = report.unqueriedEndpoints();
+        while (!unqueriedEndpoints.isEmpty()) {
+            report = report.with(askAll(unqueriedEndpoints));
+            unqueriedEndpoints = report.unqueriedEndpoints();
         }
         return report.withoutFormerMembers();
     }
@@ -59,44 +59,44 @@ final class StatusProbe implements AutoCloseable {
     private StatusReport askWithStartupRetry(List<Endpoint> endpoints) {
         StatusReport report = new StatusReport(askAll(endpoints));
         boolean shouldRetry =
-                !hasAsked
-                        && report.up().isEmpty()
+                !isFirstRoundDone
+                        && report.nodeStatuses().isEmpty()
                         && report.answers().stream().anyMatch(StatusProbe::hasTimedOut);
-        hasAsked = true;
+        isFirstRoundDone = true;
         return shouldRetry ? new StatusReport(askAll(endpoints)) : report;
     }
 
     /** Returns the warnings of nodes that are open to untrusted access, by node id. */
-    Map<String, String> exposures(StatusReport report) {
-        Map<String, String> exposures = new LinkedHashMap<>();
-        for (Answer node : report.answers()) {
-            if (node instanceof Answer.Up) {
+    Map<String, String> securityWarnings(StatusReport report) {
+        Map<String, String> securityWarnings = new LinkedHashMap<>();
+        for (NodeAnswer node : report.answers()) {
+            if (node instanceof NodeAnswer.Up) {
                 askOptional(
                                 node.endpoint(),
                                 new Request.DescribeExposure(),
                                 Response.Exposure.class)
                         .join()
                         .filter(exposure -> !exposure.text().isEmpty())
-                        .ifPresent(exposure -> exposures.put(node.name(), exposure.text()));
+                        .ifPresent(exposure -> securityWarnings.put(node.name(), exposure.text()));
             }
         }
-        return exposures;
+        return securityWarnings;
     }
 
     NodeCalls calls() {
         return calls;
     }
 
-    private static boolean hasTimedOut(Answer node) {
-        return node instanceof Answer.Down down && down.why().equals(NodeCalls.timedOut(TIMEOUT));
+    private static boolean hasTimedOut(NodeAnswer node) {
+        return node instanceof NodeAnswer.Down down && down.why().equals(NodeCalls.timeoutMessage(TIMEOUT));
     }
 
-    private List<Answer> askAll(List<Endpoint> endpoints) {
-        List<CompletableFuture<Answer>> pendingAnswers = endpoints.stream().map(this::ask).toList();
+    private List<NodeAnswer> askAll(List<Endpoint> endpoints) {
+        List<CompletableFuture<NodeAnswer>> pendingAnswers = endpoints.stream().map(this::ask).toList();
         return pendingAnswers.stream().map(CompletableFuture::join).toList();
     }
 
-    private CompletableFuture<Answer> ask(Endpoint endpoint) {
+    private CompletableFuture<NodeAnswer> ask(Endpoint endpoint) {
         CompletableFuture<Response> status = send(endpoint, new Request.Status());
         CompletableFuture<Optional<Members>> members =
                 askOptional(endpoint, new Request.Members(), Members.class);
@@ -104,8 +104,8 @@ final class StatusProbe implements AutoCloseable {
                 askOptional(endpoint, new Request.DescribeMembership(), Membership.class);
         CompletableFuture<Optional<ClusterView>> view =
                 askOptional(endpoint, new Request.DescribeCluster(), ClusterView.class);
-        // Send these after the status, so that their TLS handshakes do not make the other requests
-        // time out.
+        // Send the last two requests only after the status has arrived, so that their TLS
+        // handshakes do not make the other requests time out.
         CompletableFuture<Optional<NodeInfo>> info =
                 status.thenCompose(
                         answer ->
@@ -118,10 +118,10 @@ final class StatusProbe implements AutoCloseable {
                                         new Request.DescribeProgress(),
                                         Response.Progress.class));
         return CompletableFuture.allOf(status, members, membership, view, info, progress)
-                .<Answer>thenApply(
+                .<NodeAnswer>thenApply(
                         all ->
                                 status.join() instanceof NodeStatus node
-                                        ? new Answer.Up(
+                                        ? new NodeAnswer.Up(
                                                 endpoint,
                                                 node,
                                                 members.join(),
@@ -129,9 +129,9 @@ final class StatusProbe implements AutoCloseable {
                                                 view.join(),
                                                 info.join(),
                                                 progress.join())
-                                        : new Answer.Down(endpoint, FailureText.of(status.join())))
+                                        : new NodeAnswer.Down(endpoint, FailureText.of(status.join())))
                 .exceptionally(
-                        failure -> new Answer.Down(endpoint, NoAnswerException.why(failure)));
+                        failure -> new NodeAnswer.Down(endpoint, NoAnswerException.reasonOf(failure)));
     }
 
     /**

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The status of a cluster, derived from its nodes' responses. */
-record StatusReport(List<Answer> answers) {
+record StatusReport(List<NodeAnswer> answers) {
     static final String LEADER = "LEADER";
 
     StatusReport {
@@ -20,7 +20,7 @@ record StatusReport(List<Answer> answers) {
     }
 
     /** Returns a copy with these answers appended. */
-    StatusReport with(List<Answer> moreAnswers) {
+    StatusReport with(List<NodeAnswer> moreAnswers) {
         return new StatusReport(Stream.concat(answers.stream(), moreAnswers.stream()).toList());
     }
 
@@ -29,31 +29,31 @@ record StatusReport(List<Answer> answers) {
      * until someone edits it.
      */
     StatusReport withoutFormerMembers() {
-        LoggedMembers members = membership();
+        RaftMembership members = membership();
         if (members.replicated().isEmpty()) {
             return this;
         }
         return new StatusReport(
                 answers.stream()
-                        .filter(node -> node instanceof Answer.Up || members.includes(node).get())
+                        .filter(node -> node instanceof NodeAnswer.Up || members.includes(node).get())
                         .toList());
     }
 
     List<Endpoint> endpoints() {
-        return answers.stream().map(Answer::endpoint).toList();
+        return answers.stream().map(NodeAnswer::endpoint).toList();
     }
 
     /** Returns the status of each node that responded. */
-    List<NodeStatus> up() {
+    List<NodeStatus> nodeStatuses() {
         return answers.stream()
-                .filter(Answer.Up.class::isInstance)
-                .map(answer -> ((Answer.Up) answer).status())
+                .filter(NodeAnswer.Up.class::isInstance)
+                .map(answer -> ((NodeAnswer.Up) answer).status())
                 .toList();
     }
 
     /** Returns the clusters that the nodes form, if there is more than one. */
-    Optional<Split> split() {
-        return Split.find(answers);
+    Optional<ClusterSplit> split() {
+        return ClusterSplit.find(answers);
     }
 
     /** Returns a report for each cluster. */
@@ -67,10 +67,10 @@ record StatusReport(List<Answer> answers) {
     }
 
     /** Returns the endpoints of the known members that have not been queried yet. */
-    List<Endpoint> unqueried() {
+    List<Endpoint> unqueriedEndpoints() {
         return clusters().stream()
                 .flatMap(cluster -> ReplicatedMembers.newest(cluster.answers()).stream())
-                .flatMap(members -> members.unqueried(answers).stream())
+                .flatMap(members -> members.unqueriedEndpoints(answers).stream())
                 .distinct()
                 .toList();
     }
@@ -83,28 +83,29 @@ record StatusReport(List<Answer> answers) {
     Optional<ClusterHealth> health() {
         return leader().flatMap(
                         leader ->
-                                sourceOf(leader)
-                                        .flatMap(Answer.Up::health)
+                                reporterOf(leader)
+                                        .flatMap(NodeAnswer.Up::health)
                                         .or(() -> observedMemberViews().map(ClusterHealth::new)));
     }
 
-    /** Whether the cluster can grant locks. Empty if its leader is too old or too slow to say. */
+    /** Whether the cluster can grant locks. Empty if the leader's version does not report this, or the response did not arrive in time. */
     Optional<Boolean> canGrant() {
         if (leader().isEmpty()) {
             return Optional.of(false);
         }
-        return leader().flatMap(this::sourceOf)
-                .flatMap(Answer.Up::progress)
+        return leader().flatMap(this::reporterOf)
+                .flatMap(NodeAnswer.Up::progress)
                 .map(ClusterHealth::canGrant);
     }
 
-    private Optional<Answer.Up> sourceOf(Leader leader) {
+    private Optional<NodeAnswer.Up> reporterOf(Leader leader) {
         return answers.stream()
-                .filter(node -> node instanceof Answer.Up && node.name().equals(leader.source()))
-                .map(Answer.Up.class::cast)
+                .filter(node -> node instanceof NodeAnswer.Up && node.name().equals(leader.reporterId()))
+                .map(NodeAnswer.Up.class::cast)
                 .findFirst();
     }
 
+/** Returns the members, each marked as reachable if it is running according to this report. */
     private Optional<List<MemberView>> observedMemberViews() {
         return membership()
                 .replicated()
@@ -124,7 +125,7 @@ record StatusReport(List<Answer> answers) {
         return answers.stream()
                 .anyMatch(
                         node ->
-                                node instanceof Answer.Up up
+                                node instanceof NodeAnswer.Up up
                                         && up.name().equals(id)
                                         && !up.isNotStarted());
     }
@@ -138,9 +139,9 @@ record StatusReport(List<Answer> answers) {
         if (split().isPresent()) {
             return Optional.empty();
         }
-        long term = up().stream().mapToLong(NodeStatus::term).max().orElse(0);
+        long term = nodeStatuses().stream().mapToLong(NodeStatus::term).max().orElse(0);
         List<NodeStatus> nodesInTerm =
-                up().stream().filter(status -> status.term() == term).toList();
+                nodeStatuses().stream().filter(status -> status.term() == term).toList();
         return nodesInTerm.stream()
                 .filter(status -> status.role().equals(LEADER))
                 // A new leader reports no leader id until it has applied all earlier entries.
@@ -149,7 +150,7 @@ record StatusReport(List<Answer> answers) {
                 .or(
                         () ->
                                 nodesInTerm.stream()
-                                        .filter(status -> wasNotAsked(status.leaderId()))
+                                        .filter(status -> wasNotQueried(status.leaderId()))
                                         .findFirst())
                 .map(status -> new Leader(status.leaderId(), term, status.nodeId()));
     }
@@ -157,7 +158,7 @@ record StatusReport(List<Answer> answers) {
     /** Returns how many entries the leader has applied, or 0 if it does not answer. */
     long leaderAppliedIndex() {
         String id = leader().map(Leader::id).orElse("");
-        return up().stream()
+        return nodeStatuses().stream()
                 .filter(status -> status.nodeId().equals(id))
                 .mapToLong(NodeStatus::appliedIndex)
                 .max()
@@ -168,29 +169,29 @@ record StatusReport(List<Answer> answers) {
      * Whether this node was definitely not queried. An unreachable node with an unknown id could be
      * any node.
      */
-    private boolean wasNotAsked(String id) {
+    private boolean wasNotQueried(String id) {
         return !id.isEmpty()
                 && answers.stream()
-                        .map(Answer::name)
+                        .map(NodeAnswer::name)
                         .noneMatch(name -> name.isEmpty() || name.equals(id));
     }
 
-    LoggedMembers membership() {
+    RaftMembership membership() {
         return split().isPresent()
-                ? new LoggedMembers(answers, List.of(), Optional.empty())
-                : LoggedMembers.of(answers, leader());
+                ? new RaftMembership(answers, List.of(), Optional.empty())
+                : RaftMembership.of(answers, leader());
     }
 
     /** Returns a line for each log index at which nodes of one cluster have different states. */
-    List<String> differences() {
+    List<String> replicaDifferences() {
         return clusters().stream()
-                .flatMap(cluster -> cluster.differentReplicas().stream())
+                .flatMap(cluster -> cluster.digestMismatches().stream())
                 .toList();
     }
 
-    private List<String> differentReplicas() {
+    private List<String> digestMismatches() {
         TreeMap<Long, List<NodeStatus>> byIndex = new TreeMap<>();
-        for (NodeStatus status : up()) {
+        for (NodeStatus status : nodeStatuses()) {
             byIndex.computeIfAbsent(status.appliedIndex(), index -> new ArrayList<>()).add(status);
         }
         return byIndex.values().stream()
@@ -210,15 +211,14 @@ record StatusReport(List<Answer> answers) {
     }
 
     /**
-     * Returns the details of a node that is keeping an older log format because of {@code
-     * hold-format}, unless another node reports a higher format.
+     * Returns the details of a node whose {@code hold-format} setting keeps the log in an older format. Empty if there is no such node, or if another node already reports a higher format.
      */
     Optional<Response.NodeInfo> pendingUpgrade() {
         List<Response.NodeInfo> nodes =
                 answers().stream()
                         .flatMap(
                                 node ->
-                                        node instanceof Answer.Up up
+                                        node instanceof NodeAnswer.Up up
                                                 ? up.info().stream()
                                                 : Stream.empty())
                         .toList();

@@ -33,7 +33,7 @@ final class StatusText {
     private static final String NOT_ADDED = "WAITING";
 
     private final StatusReport report;
-    private final LoggedMembers membership;
+    private final RaftMembership membership;
 
     private StatusText(StatusReport report) {
         this.report = report;
@@ -58,15 +58,15 @@ final class StatusText {
                         health ->
                                 health.warnings()
                                         .forEach(warning -> lines.add("degraded: " + warning)));
-        lines.addAll(report.differences());
-        report.pendingUpgrade().map(StatusText::text).ifPresent(lines::add);
+        lines.addAll(report.replicaDifferences());
+        report.pendingUpgrade().map(StatusText::describePendingUpgrade).ifPresent(lines::add);
         return lines;
     }
 
-    private List<String> cells(Answer answer) {
+    private List<String> cells(NodeAnswer answer) {
         String address = answer.endpoint().address().toString();
         Optional<String> membershipLabel = membershipLabel(answer);
-        if (answer instanceof Answer.Down down) {
+        if (answer instanceof NodeAnswer.Down down) {
             return List.of(
                     down.name().isEmpty() ? "?" : down.name(),
                     address,
@@ -74,7 +74,7 @@ final class StatusText {
                             + "UNREACHABLE: "
                             + down.why());
         }
-        Answer.Up up = (Answer.Up) answer;
+        NodeAnswer.Up up = (NodeAnswer.Up) answer;
         NodeStatus status = up.status();
         return List.of(
                 status.nodeId(),
@@ -88,17 +88,17 @@ final class StatusText {
                 Integer.toString(status.holds()),
                 Integer.toString(status.waiters()),
                 up.info().map(NodeInfo::version).orElse("-"),
-                up.started().map(Instant::toString).orElse("-"));
+                up.startTime().map(Instant::toString).orElse("-"));
     }
 
     /**
      * Returns the label to show instead of the role for a non-member, or for an {@link
      * MemberState#AWAITED} or {@link MemberState#JOINING} member.
      */
-    private Optional<String> membershipLabel(Answer answer) {
+    private Optional<String> membershipLabel(NodeAnswer answer) {
         if (membership.nonMembers().contains(answer)) {
             return Optional.of(
-                    answer instanceof Answer.Up up && up.isNotStarted() ? NOT_ADDED : NON_MEMBER);
+                    answer instanceof NodeAnswer.Up up && up.isNotStarted() ? NOT_ADDED : NON_MEMBER);
         }
         return membership
                 .stateOf(answer)
@@ -109,7 +109,7 @@ final class StatusText {
     private String summary() {
         int nonMembers = membership.nonMembers().size();
         return report.leader()
-                        .map(StatusText::text)
+                        .map(StatusText::describeLeader)
                         .or(
                                 () ->
                                         report.split()
@@ -118,7 +118,7 @@ final class StatusText {
                                                                 split.clusters().size()
                                                                         + " clusters"))
                         .orElse("no leader")
-                + ", %d of %d nodes answer".formatted(report.up().size(), report.answers().size())
+                + ", %d of %d nodes answer".formatted(report.nodeStatuses().size(), report.answers().size())
                 + switch (nonMembers) {
                     case 0 -> "";
                     case 1 -> ", 1 is not a member";
@@ -126,13 +126,13 @@ final class StatusText {
                 };
     }
 
-    private static String text(NodeInfo node) {
+    private static String describePendingUpgrade(NodeInfo node) {
         return "upgrade pending: the log format is held at %d; \"raft-lock finalize-upgrade\" raises it to %d"
                 .formatted(node.format(), node.newestFormat());
     }
 
-    private static String text(Leader leader) {
+    private static String describeLeader(Leader leader) {
         return "leader: %s, term %d".formatted(leader.id(), leader.term())
-                + (leader.isNamedByFollower() ? " (says " + leader.source() + ")" : "");
+                + (leader.isReportedByFollower() ? " (says " + leader.reporterId() + ")" : "");
     }
 }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 
 import java.util.List;
 
-/** Lists the stored state that no session owns. */
+/** Lists the stored state that no session owns: latches, resized semaphores and reservations. */
 @Command(
         name = "stored",
         description =
@@ -26,7 +26,7 @@ import java.util.List;
 final class StoredCommand extends LeaderCommand {
     @Mixin private Listing listing = new Listing();
 
-    @Mixin private StoredKind kind = new StoredKind();
+    @Mixin private StoredKindOption kind = new StoredKindOption();
 
     @Parameters(
             paramLabel = "PREFIX",
@@ -73,7 +73,7 @@ final class StoredCommand extends LeaderCommand {
                 },
                 entry.deadlineMillis() == 0
                         ? LockText.NONE
-                        : LockText.time(entry.deadlineMillis() - clockMillis),
+                        : LockText.duration(entry.deadlineMillis() - clockMillis),
                 entry.client().isEmpty() ? LockText.NONE : PrintableText.quoted(entry.client()));
     }
 }

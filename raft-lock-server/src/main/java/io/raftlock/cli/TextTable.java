@@ -13,8 +13,7 @@ final class TextTable {
     private static final String GAP = "  ";
 
     /**
-     * Cells up to this length always widen their column; cells longer than {@link #LONG_CELL} never
-     * do.
+     * Cells up to this length always widen their column; cells longer than {@link #LONG_CELL} never do. A cell in between does if it is at most twice the column's median length.
      */
     private static final int SHORT_CELL = 32;
 
@@ -50,7 +49,7 @@ final class TextTable {
     }
 
     /**
-     * Returns the lines that are new since the last call, and forgets them. Columns never narrow.
+     * Removes the rows added since the last call, and returns them as lines, with the header before the table's first row. Columns may widen between calls, but never narrow.
      */
     List<String> drain() {
         if (rows.size() == 1) {

@@ -23,24 +23,24 @@ record TimeText(ZonedDateTime now) {
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
     /**
-     * Parses a time into epoch milliseconds. The result is at least 1.
+     * Parses a time into epoch milliseconds. The result is at least 1, because 0 means "no bound" in a history query.
      *
      * @throws CommandException if the option's text is not a time
      */
     long parse(String option, String text) {
         String iso = text.replace(' ', 'T');
         ZoneId zone = now.getZone();
-        List<Supplier<ZonedDateTime>> forms =
+        List<Supplier<ZonedDateTime>> parsers =
                 List.of(
                         () -> now.minus(DurationText.parse(text)),
-                        () -> latest(LocalTime.parse(text.indexOf(':') == 1 ? "0" + text : text)),
+                        () -> mostRecent(LocalTime.parse(text.indexOf(':') == 1 ? "0" + text : text)),
                         () -> LocalDate.parse(text).atStartOfDay(zone),
                         () -> LocalDateTime.parse(iso).atZone(zone),
                         () -> OffsetDateTime.parse(iso).toZonedDateTime());
-        for (Supplier<ZonedDateTime> form : forms) {
+        for (Supplier<ZonedDateTime> parser : parsers) {
             try {
-                return Math.max(1, form.get().toInstant().toEpochMilli());
-            } catch (IllegalArgumentException | DateTimeException | ArithmeticException other) {
+                return Math.max(1, parser.get().toInstant().toEpochMilli());
+            } catch (IllegalArgumentException | DateTimeException | ArithmeticException wrongFormat) {
                 // Try the next format.
             }
         }
@@ -52,7 +52,7 @@ record TimeText(ZonedDateTime now) {
     }
 
     /** Returns the most recent occurrence of this time of day, today or yesterday. */
-    private ZonedDateTime latest(LocalTime time) {
+    private ZonedDateTime mostRecent(LocalTime time) {
         ZonedDateTime today = now.with(time);
         return today.isAfter(now) ? now.minusDays(1).with(time) : today;
     }

@@ -12,18 +12,18 @@ final class TlsRequired {
     private TlsRequired() {}
 
     /** Returns the error to report when no node has responded and the given node requires TLS. */
-    static CommandException at(HostPort node) {
+    static CommandException errorFor(HostPort node) {
         return new CommandException(
                 ExitCode.CANNOT_START,
                 "%s %s: specify the cluster's CA certificate with --ca FILE or %s"
-                        .formatted(node, REASON, Targets.CA_VARIABLE));
+                        .formatted(node, REASON, ConnectionOptions.CA_VARIABLE));
     }
 
     /**
      * Whether the node refused the protocol handshake because it requires TLS. There is no
      * dedicated error code for this.
      */
-    static boolean isReasonOf(Response greeting) {
+    static boolean isTlsRefusal(Response greeting) {
         return greeting instanceof Response.Refused refusal
                 && refusal.code() == ErrorCode.UNSUPPORTED_VERSION
                 && refusal.message().contains("TLS");

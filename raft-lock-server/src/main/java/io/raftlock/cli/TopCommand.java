@@ -78,7 +78,7 @@ final class TopCommand extends LeaderCommand {
                             LockText.name(lock.name()),
                             Long.toString(lock.grants()),
                             Long.toString(lock.failedTries()),
-                            LockText.time(lock.waitedMillis())));
+                            LockText.duration(lock.waitedMillis())));
         }
         return table.lines();
     }

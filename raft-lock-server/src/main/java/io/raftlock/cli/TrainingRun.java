@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the common commands against a node in memory, so that {@code scripts/class-data} learns
- * which classes they load. It does not matter whether they succeed.
+ * Runs the common commands against an in-memory node, so that {@code scripts/class-data} can record the classes that they load, for class data sharing. The commands need not succeed.
  */
 final class TrainingRun {
     private static final List<String> COMMANDS =
@@ -51,8 +50,8 @@ final class TrainingRun {
             Map<String, String> environment = Map.of(NodeSource.ENDPOINTS_VARIABLE, node.address());
             for (String command : COMMANDS) {
                 String[] words = command.split(" ", -1);
-                for (int at = 0; at < words.length; at++) {
-                    words[at] = words[at].replace("DIR", args[0]);
+                for (int index = 0; index < words.length; index++) {
+                    words[index] = words[index].replace("DIR", args[0]);
                 }
                 int code = Main.commandLine(environment, words).execute(words);
                 System.out.println(command + ": exit code " + code);

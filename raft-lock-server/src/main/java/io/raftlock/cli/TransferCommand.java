@@ -39,21 +39,21 @@ final class TransferCommand extends LeaderCommand {
                 new Request.TransferLeadership(
                         secret,
                         requireMaxBytes("ID", successor, ProtocolLimits.MAX_METADATA_BYTES));
-        Optional<String> recordedOldLeader = recordedLeader(leader, secret);
+        Optional<String> oldLeaderFromMembership = leaderFromMembership(leader, secret);
         String oldLeader =
-                recordedOldLeader.isPresent() ? recordedOldLeader.get() : reportedLeader(leader);
+                oldLeaderFromMembership.isPresent() ? oldLeaderFromMembership.get() : leaderFromStatus(leader);
         if (oldLeader.equals(successor)) {
             print("unchanged", oldLeader, "nothing to do: " + oldLeader + " is already the leader");
             return ExitCode.OK;
         }
         // The response arrives once the successor is the leader.
         leader.ask(transfer, Response.Done.class);
-        // If the membership is not replicated, the successor may be too old for the requests of
-        // recordedLeader(), so ask the old leader.
-        Optional<String> recordedNewLeader =
-                recordedOldLeader.isPresent() ? recordedLeader(leader, secret) : Optional.empty();
+        // If the membership is not replicated, the successor's version may not support the requests
+        // that leaderFromMembership() sends, so use the old leader's status instead.
+        Optional<String> newLeaderFromMembership =
+                oldLeaderFromMembership.isPresent() ? leaderFromMembership(leader, secret) : Optional.empty();
         String newLeader =
-                recordedNewLeader.isPresent() ? recordedNewLeader.get() : reportedLeader(leader);
+                newLeaderFromMembership.isPresent() ? newLeaderFromMembership.get() : leaderFromStatus(leader);
         if (successor.isEmpty() ? newLeader.equals(oldLeader) : !newLeader.equals(successor)) {
             print(
                     "unfinished",
@@ -72,9 +72,10 @@ final class TransferCommand extends LeaderCommand {
      * makes a node summarize its whole state. Empty while the cluster records no ids, because a
      * member runs version 0.1.
      */
-    private static Optional<String> recordedLeader(LeaderCalls leader, String secret)
+    private static Optional<String> leaderFromMembership(LeaderCalls leader, String secret)
             throws InterruptedException {
-        // Only the leader answers the first request, and the next two requests go to the same node.
+        // This request serves only to locate the leader, since no other node answers it. The next
+        // two requests then go to the same node.
         leader.ask(new Request.ListSessions(secret, "", 1), Response.Sessions.class);
         String leaderAddress =
                 leader.ask(new Request.Members(), Response.Members.class).ownAddress();
@@ -89,7 +90,7 @@ final class TransferCommand extends LeaderCommand {
     }
 
     /** Returns the leader according to the status of the node that answered last. */
-    private static String reportedLeader(LeaderCalls calls) throws InterruptedException {
+    private static String leaderFromStatus(LeaderCalls calls) throws InterruptedException {
         for (int poll = 0; poll < MAX_POLLS; poll++) {
             String id = calls.ask(new Request.Status(), Response.NodeStatus.class).leaderId();
             if (!id.isEmpty()) {

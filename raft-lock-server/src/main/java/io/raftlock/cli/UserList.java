@@ -64,15 +64,15 @@ record UserList(List<User> users) {
         return user.rights().isEmpty()
                 ? "do nothing"
                 : user.rights().stream()
-                        .map(right -> name(right) + " " + locks(right))
+                        .map(right -> actionName(right) + " " + describeScope(right))
                         .collect(Collectors.joining(", "));
     }
 
-    private static String name(Right right) {
+    private static String actionName(Right right) {
         return right.action().toString().toLowerCase(Locale.ROOT);
     }
 
-    private static String locks(Right right) {
+    private static String describeScope(Right right) {
         return right.prefix().isEmpty() ? "everything" : PrintableText.quoted(right.prefix());
     }
 }

@@ -22,7 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 
-/** Shows and changes the users of a cluster and their rights, with a method for each command. */
+/** Shows and changes the users of a cluster and their rights, with a method for each subcommand. */
 @Command(
         name = "users",
         description = {
@@ -85,23 +85,23 @@ final class UsersCommand {
     static final class CommonOptions {
         @Mixin private Output output = new Output();
 
-        @Mixin private @Nullable Cluster cluster;
+        @Mixin private @Nullable ClusterOptions cluster;
 
         /**
          * Asks the leader to make the change, and throws a {@link CommandException} if it refuses.
          */
         private void change(UserChange change) throws InterruptedException {
-            Cluster nodes = Objects.requireNonNull(cluster);
-            String secret = nodes.adminSecret();
-            try (LeaderCalls calls = nodes.leader()) {
+            ClusterOptions clusterOptions = Objects.requireNonNull(cluster);
+            String secret = clusterOptions.adminSecret();
+            try (LeaderCalls calls = clusterOptions.openLeaderCalls()) {
                 calls.ask(new Request.ChangeUser(secret, change), Response.Done.class);
             }
         }
 
         private List<Response.User> list() throws InterruptedException {
-            Cluster nodes = Objects.requireNonNull(cluster);
-            String secret = nodes.adminSecret();
-            try (LeaderCalls calls = nodes.leader()) {
+            ClusterOptions clusterOptions = Objects.requireNonNull(cluster);
+            String secret = clusterOptions.adminSecret();
+            try (LeaderCalls calls = clusterOptions.openLeaderCalls()) {
                 return UserList.read(calls, secret).users();
             }
         }
@@ -223,14 +223,14 @@ final class UsersCommand {
             footer = "  raft-lock users revoke billing acquire orders/")
     int revoke(@Mixin CommonOptions options, @Mixin RightArguments arguments)
             throws InterruptedException {
-        boolean isGranted =
+        boolean hadRight =
                 options.list().stream()
                         .anyMatch(
                                 user ->
                                         user.name().equals(arguments.name)
                                                 && user.rights().contains(arguments.right()));
         options.change(new UserChange.Revoke(arguments.name, arguments.right()));
-        if (!isGranted) {
+        if (!hadRight) {
             options.output
                     .err()
                     .printf(

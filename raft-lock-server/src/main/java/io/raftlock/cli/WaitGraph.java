@@ -29,8 +29,8 @@ record WaitGraph(List<LockSummary> locks) {
                         .collect(Collectors.toSet());
         Set<LockName> drawnLocks = new HashSet<>();
         List<String> lines = new ArrayList<>();
-        // Start with holders that are not waiting, since they block the rest. Only cycles remain
-        // after them.
+        // Start with the locks whose holders are not waiting, since those holders block everyone
+        // else. Any locks still undrawn after that are blocked by a cycle.
         List<LockSummary> roots = new ArrayList<>(locks);
         roots.sort(Comparator.comparing(lock -> isHeldBy(lock, waitingSessions)));
         for (LockSummary root : roots) {
@@ -52,8 +52,8 @@ record WaitGraph(List<LockSummary> locks) {
         List<List<String>> branches = new ArrayList<>();
         for (LockParty waiter : lock.waiters()) {
             List<List<String>> heldLockTrees = new ArrayList<>();
-            // Threads of one client often wait for each other, and expanding those waits adds
-            // nothing.
+            // Do not expand a waiter whose session also holds this lock: threads of one client
+            // often wait for each other, and that subtree would add nothing.
             Set<SessionId> session = Set.of(waiter.session());
             if (!isHeldBy(lock, session)) {
                 for (LockSummary other : locks) {
@@ -63,7 +63,7 @@ record WaitGraph(List<LockSummary> locks) {
                 }
             }
             branches.add(
-                    join(
+                    drawTree(
                             LockText.party(waiter)
                                     + (heldLockTrees.isEmpty() ? " waits" : " waits, and holds"),
                             heldLockTrees));
@@ -72,14 +72,14 @@ record WaitGraph(List<LockSummary> locks) {
         if (unlistedCount > 0) {
             branches.add(List.of("and " + unlistedCount + " more"));
         }
-        return join(LockText.name(lock.name()) + " held by " + LockText.holders(lock), branches);
+        return drawTree(LockText.name(lock.name()) + " held by " + LockText.holders(lock), branches);
     }
 
-    private static List<String> join(String root, List<List<String>> branches) {
+    private static List<String> drawTree(String root, List<List<String>> branches) {
         List<String> lines = new ArrayList<>(List.of(root));
-        for (int at = 0; at < branches.size(); at++) {
-            boolean isLast = at == branches.size() - 1;
-            List<String> branch = branches.get(at);
+        for (int index = 0; index < branches.size(); index++) {
+            boolean isLast = index == branches.size() - 1;
+            List<String> branch = branches.get(index);
             lines.add((isLast ? "`- " : "|- ") + branch.get(0));
             branch.stream().skip(1).forEach(line -> lines.add((isLast ? "   " : "|  ") + line));
         }
@@ -97,13 +97,13 @@ record WaitGraph(List<LockSummary> locks) {
                         "  %s -> %s [label=\"held by\"];"
                                 .formatted(box, dotId(LockText.party(holder))));
             }
-            for (int at = 0; at < lock.waiters().size(); at++) {
+            for (int index = 0; index < lock.waiters().size(); index++) {
                 lines.add(
                         "  %s -> %s [label=\"waits %d of %d\", style=dashed];"
                                 .formatted(
-                                        dotId(LockText.party(lock.waiters().get(at))),
+                                        dotId(LockText.party(lock.waiters().get(index))),
                                         box,
-                                        at + 1,
+                                        index + 1,
                                         lock.waiterCount()));
             }
         }

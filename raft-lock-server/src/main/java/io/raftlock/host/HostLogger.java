@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 final class HostLogger extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1;
 
-    /** The minimum level by logger name prefix. An empty value disables the logger. */
+    /** The minimum level by logger name prefix. The longest matching prefix applies. An empty value disables the logger. */
     private static final Map<String, Optional<Level>> MIN_LEVELS =
             Map.of(
                     "com.alipay.sofa.jraft.core.Replicator", Optional.empty(),
@@ -33,13 +33,13 @@ final class HostLogger extends LegacyAbstractLogger {
                     "io.netty", Optional.of(Level.WARN));
 
     private final transient Logger delegate;
-    private final transient ElectionNoise noise;
+    private final transient ElectionNoise electionNoise;
     private final int minLevel;
 
-    HostLogger(Logger delegate, ElectionNoise noise) {
+    HostLogger(Logger delegate, ElectionNoise electionNoise) {
         this.name = delegate.getName();
         this.delegate = delegate;
-        this.noise = noise;
+        this.electionNoise = electionNoise;
         this.minLevel =
                 MIN_LEVELS.entrySet().stream()
                         .filter(each -> name.startsWith(each.getKey()))
@@ -88,7 +88,7 @@ final class HostLogger extends LegacyAbstractLogger {
         long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         boolean isWarning = level.toInt() >= Level.WARN.toInt();
         boolean isNoise =
-                isWarning && noise.contains(name, String.valueOf(message), () -> text, nowMillis);
+                isWarning && electionNoise.contains(name, String.valueOf(message), () -> text, nowMillis);
         if (!isNoise) {
             LogQueue.SHARED.submit(
                     name, isWarning, () -> delegate.atLevel(level).setCause(thrown).log(text));

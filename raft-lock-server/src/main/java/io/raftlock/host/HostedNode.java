@@ -35,7 +35,7 @@ public final class HostedNode {
     private final NodeConfig config;
     private final boolean isTemporary;
     private final BiConsumer<String, Throwable> onFailure;
-    private final Thread startupThread = daemon("raft-lock-start", this::run);
+    private final Thread startupThread = newDaemonThread("raft-lock-start", this::startServer);
 
     /** Completes when the node is running or has failed to start. */
     private final CompletableFuture<RaftLockServer> serverFuture = new CompletableFuture<>();
@@ -58,12 +58,10 @@ public final class HostedNode {
     }
 
     /**
-     * Starts a node. Returns once it is running or is waiting for other members to form a new
-     * cluster. The application must not block on the others, since they may be started after it.
+     * Starts a node. Returns once it is running or is waiting for other members to form a new cluster. This method does not wait for those members, because they may be started only after it returns.
      *
      * @param options the configuration, in the form that {@link ConfigOptions} reads
-     * @param isTemporary whether to start the node's fencing tokens above those of all earlier
-     *     clusters
+     * @param isTemporary whether this is a temporary node, which derives its first fencing token from the clock so that its tokens exceed those of all earlier clusters
      * @param onFailure called once, with a message and the cause, if the node stops on its own
      * @throws IllegalArgumentException if an option is unknown, missing or malformed
      * @throws Exception if the node cannot start; the message says why, and what to do
@@ -73,14 +71,14 @@ public final class HostedNode {
             boolean isTemporary,
             BiConsumer<String, Throwable> onFailure)
             throws Exception {
-        NodeConfig config = read(options);
+        NodeConfig config = readConfig(options);
         Preflight.check(config);
         HostedNode node = new HostedNode(config, isTemporary, onFailure);
         node.start();
         return node;
     }
 
-    private static NodeConfig read(Map<String, String> options) {
+    private static NodeConfig readConfig(Map<String, String> options) {
         try {
             return ConfigOptions.readNode(options);
         } catch (ConfigException invalid) {
@@ -101,14 +99,14 @@ public final class HostedNode {
         }
     }
 
-    private void run() {
+    private void startServer() {
         try {
             if (isTemporary) {
                 try (Founder founder = Founder.open(config)) {
                     founder.raiseTokensToClock();
                 }
             }
-            serverFuture.complete(RaftLockServer.startEmbedded(config, new Events()));
+            serverFuture.complete(RaftLockServer.startEmbedded(config, new NodeEventHandler()));
             startedOrWaiting.complete(null);
         } catch (NodeStartException | RuntimeException | Error failure) {
             serverFuture.completeExceptionally(failure);
@@ -118,7 +116,7 @@ public final class HostedNode {
         }
     }
 
-    private final class Events implements FatalHandler {
+    private final class NodeEventHandler implements FatalHandler {
         @Override
         public void waiting() {
             startedOrWaiting.complete(null);
@@ -129,7 +127,7 @@ public final class HostedNode {
         public void fatal(String message, Throwable cause) {
             if (hasFailed.compareAndSet(false, true)) {
                 stopReason = "has failed: " + message;
-                daemon("raft-lock-end", () -> stopAfterFailure(message, cause)).start();
+                newDaemonThread("raft-lock-end", () -> stopAfterFailure(message, cause)).start();
             }
         }
     }
@@ -162,7 +160,7 @@ public final class HostedNode {
         onFailure.accept(message, cause);
     }
 
-    /** Returns whether the node leads or follows a leader. */
+    /** Returns whether the node is serving: it is either the leader or a follower of one. */
     public boolean isServing() {
         return stopReason.isEmpty() && isRunning() && serverFuture.join().health().isServing();
     }
@@ -188,7 +186,7 @@ public final class HostedNode {
     public void close() {
         isClosed = true;
         stopReason = stopReason.isEmpty() ? "has stopped" : stopReason;
-        Thread stopThread = daemon("raft-lock-stop", this::stop);
+        Thread stopThread = newDaemonThread("raft-lock-stop", this::stop);
         stopThread.start();
         try {
             stopThread.join(STOP_TIMEOUT.toMillis());
@@ -215,7 +213,7 @@ public final class HostedNode {
         }
     }
 
-    private static Thread daemon(String name, Runnable task) {
+    private static Thread newDaemonThread(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         // The engine, and the threads that it starts, load services through this class loader.

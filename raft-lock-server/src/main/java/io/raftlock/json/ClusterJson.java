@@ -10,7 +10,7 @@ import io.raftlock.protocol.Right;
 import java.util.List;
 import java.util.Locale;
 
-/** Members and rights as JSON. */
+/** Renders cluster members and user rights as JSON. */
 public final class ClusterJson {
     private ClusterJson() {}
 

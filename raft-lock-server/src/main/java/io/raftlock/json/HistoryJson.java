@@ -16,7 +16,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.function.LongFunction;
 
-/** Past holds and the busiest locks as JSON. Times are in RFC 3339, in UTC. */
+/** Renders past holds and the busiest locks as JSON. Times are in RFC 3339, in UTC. */
 public final class HistoryJson {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
@@ -91,6 +91,7 @@ public final class HistoryJson {
         };
     }
 
+/** Returns the busiest locks, each with its activity in the reported time window. */
     public static ObjectNode busiest(Response.Busiest busiest) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("node", busiest.nodeId()).put("windowMillis", busiest.windowMillis());

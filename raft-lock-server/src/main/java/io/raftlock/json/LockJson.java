@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Locks as JSON. Tokens are strings, and times are durations: only nodes know the cluster clock.
+ * Renders locks as JSON. Fencing tokens are written as strings. Times are written as durations, because only the nodes know the cluster clock.
  */
 public final class LockJson {
     private LockJson() {}
 
-    /** Returns a lock that nobody holds or waits for. */
+    /** Returns the JSON for a free lock, which has no holders or waiters. */
     public static ObjectNode free(LockName name) {
         LockSummary freeLock =
                 new LockSummary(name, LockMode.Kind.MUTEX, List.of(), 0, List.of(), 0);
@@ -107,7 +107,7 @@ public final class LockJson {
         };
     }
 
-    /** Returns the time until a deadline on the cluster clock, or null if there is none. */
+    /** Returns the time left until a deadline on the cluster clock, or null if the deadline is 0 (none). */
     public static @Nullable Long leftMillis(long deadlineMillis, long clockMillis) {
         return deadlineMillis == 0 ? null : Math.max(0, deadlineMillis - clockMillis);
     }
@@ -125,6 +125,7 @@ public final class LockJson {
                 .put("leftMillis", leftMillis(holder.untilMillis(), clockMillis));
     }
 
+/** Returns the fields that holders and waiters have in common. */
     private static ObjectNode party(LockParty party) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("session", isReservation(party) ? null : party.session().toString());

@@ -8,7 +8,7 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionSummary;
 
-/** Sessions as JSON. */
+/** Renders sessions as JSON. */
 public final class SessionJson {
     private SessionJson() {}
 
@@ -20,6 +20,7 @@ public final class SessionJson {
     }
 
     public static ObjectNode session(SessionSummary session) {
+        // The time since the leader last heard from the session, or null if it has not yet.
         Long silentMillis =
                 session.silentMillis() == SessionSummary.NOT_HEARD ? null : session.silentMillis();
         ObjectNode json = JsonNodeFactory.instance.objectNode();

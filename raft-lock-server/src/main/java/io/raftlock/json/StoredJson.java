@@ -7,7 +7,7 @@ import io.raftlock.protocol.StoredSummary;
 
 import java.util.Locale;
 
-/** Latches, resized semaphores and reservations as JSON. */
+/** Renders <em>stored entries</em> as JSON: latches, resized semaphores and reservations, which outlive their sessions. */
 public final class StoredJson {
     private StoredJson() {}
 

@@ -35,9 +35,9 @@ class RedundancyTest {
 
     @Test
     void theCurrentIndexCountsAndNotThatOfTheDigest() {
-        Answer.Up old = (Answer.Up) up(2, 20);
-        Answer current =
-                new Answer.Up(
+        NodeAnswer.Up old = (NodeAnswer.Up) up(2, 20);
+        NodeAnswer current =
+                new NodeAnswer.Up(
                         old.endpoint(),
                         old.status(),
                         old.members(),
@@ -107,9 +107,9 @@ class RedundancyTest {
                 state);
     }
 
-    private static Answer upWith(int number, List<Member> members) {
-        Answer.Up up = (Answer.Up) up(number, 50);
-        return new Answer.Up(
+    private static NodeAnswer upWith(int number, List<Member> members) {
+        NodeAnswer.Up up = (NodeAnswer.Up) up(number, 50);
+        return new NodeAnswer.Up(
                 up.endpoint(),
                 up.status(),
                 Optional.empty(),
@@ -129,7 +129,7 @@ class RedundancyTest {
     }
 
     private static Optional<String> obstacle(StatusReport before, StatusReport now, int node) {
-        Answer asked =
+        NodeAnswer asked =
                 now.answers().stream()
                         .filter(answer -> answer.name().equals("n" + node))
                         .findFirst()
@@ -137,17 +137,17 @@ class RedundancyTest {
         return new Redundancy(before, now).obstacle(asked);
     }
 
-    private static StatusReport report(Answer... answers) {
+    private static StatusReport report(NodeAnswer... answers) {
         return new StatusReport(Stream.of(answers).toList());
     }
 
-    private static Answer up(int number, long applied) {
+    private static NodeAnswer up(int number, long applied) {
         return up(number, applied, List.of());
     }
 
-    private static Answer up(int number, long applied, List<String> members) {
+    private static NodeAnswer up(int number, long applied, List<String> members) {
         String role = number == 1 ? "LEADER" : "FOLLOWER";
-        return new Answer.Up(
+        return new NodeAnswer.Up(
                 endpoint(number),
                 new NodeStatus("n" + number, role, 3, "n1", applied, "aa", 0, 0, 0),
                 members.isEmpty()
@@ -156,8 +156,8 @@ class RedundancyTest {
                 Optional.empty());
     }
 
-    private static Answer down(int number) {
-        return new Answer.Down(endpoint(number), "refused");
+    private static NodeAnswer down(int number) {
+        return new NodeAnswer.Down(endpoint(number), "refused");
     }
 
     private static Endpoint endpoint(int number) {

@@ -28,7 +28,7 @@ class StatusReportTest {
                 report(
                         up(N1, "FOLLOWER", 12, "n2", 8_001, "00ff", 3),
                         up(N2, "LEADER", 12, "n2", 12_345, "a1b2", 40),
-                        new Answer.Down(N3, "no answer within 2000 ms"));
+                        new NodeAnswer.Down(N3, "no answer within 2000 ms"));
 
         assertThat(StatusText.render(report))
                 .containsExactly(
@@ -44,7 +44,7 @@ class StatusReportTest {
 
     @Test
     void aNodeWithoutNameIsCalledByItsAddress() {
-        Answer down = new Answer.Down(new Endpoint(N1.address()), "unknown host");
+        NodeAnswer down = new NodeAnswer.Down(new Endpoint(N1.address()), "unknown host");
 
         assertThat(StatusText.render(report(down)).get(1))
                 .isEqualTo("?     127.0.0.1:7401  UNREACHABLE: unknown host");
@@ -96,7 +96,7 @@ class StatusReportTest {
                         up(N2, "FOLLOWER", 3, "n1", 5, "bb", 0),
                         up(N3, "FOLLOWER", 3, "n1", 4, "cc", 0));
 
-        assertThat(report.differences()).containsExactly("replicas differ at index 5: [n1, n2]");
+        assertThat(report.replicaDifferences()).containsExactly("replicas differ at index 5: [n1, n2]");
         assertThat(StatusText.render(report))
                 .last()
                 .isEqualTo("replicas differ at index 5: [n1, n2]");
@@ -107,7 +107,7 @@ class StatusReportTest {
         StatusReport report =
                 report(
                         up(N1, "LEADER", 12, "n1", 7, "a1", 3),
-                        new Answer.Down(N2, "connection refused"));
+                        new NodeAnswer.Down(N2, "connection refused"));
 
         assertThat(JsonText.indented(StatusJson.render(report, Map.of())))
                 .isEqualToIgnoringWhitespace(
@@ -141,10 +141,10 @@ class StatusReportTest {
 
     @Test
     void aFollowerIsNotBelievedAboutANodeThatWasAskedAndSaysNothing() {
-        Answer follower = up(N2, "FOLLOWER", 3, "n3", 5, "aa", 0);
-        Answer nameless = new Answer.Down(new Endpoint(N3.address()), "connection refused");
+        NodeAnswer follower = up(N2, "FOLLOWER", 3, "n3", 5, "aa", 0);
+        NodeAnswer nameless = new NodeAnswer.Down(new Endpoint(N3.address()), "connection refused");
 
-        assertThat(report(follower, new Answer.Down(N3, "connection refused")).leader()).isEmpty();
+        assertThat(report(follower, new NodeAnswer.Down(N3, "connection refused")).leader()).isEmpty();
         assertThat(report(follower, nameless).leader()).isEmpty();
         assertThat(report(follower, up(N3, "FOLLOWER", 3, "n3", 5, "aa", 0)).leader()).isEmpty();
         assertThat(report(follower, up(N1, "CANDIDATE", 4, "", 5, "aa", 0)).leader()).isEmpty();
@@ -158,7 +158,7 @@ class StatusReportTest {
                         up(N1, "LEADER", 3, "n1", 5, "aa", members),
                         // A new node knows nothing but its configuration.
                         up(N2, "FOLLOWER", 0, "", 0, "00", List.of("10.0.0.2:7101")),
-                        new Answer.Down(N3, "connection refused"));
+                        new NodeAnswer.Down(N3, "connection refused"));
 
         assertThat(StatusText.render(report).subList(1, 7))
                 .containsExactly(
@@ -199,9 +199,9 @@ class StatusReportTest {
                 .contains("\"state\" : \"JOINING\"");
     }
 
-    private static Answer withMembers(Answer answer) {
-        Answer.Up up = (Answer.Up) answer;
-        return new Answer.Up(
+    private static NodeAnswer withMembers(NodeAnswer answer) {
+        NodeAnswer.Up up = (NodeAnswer.Up) answer;
+        return new NodeAnswer.Up(
                 up.endpoint(),
                 up.status(),
                 Optional.empty(),
@@ -232,11 +232,11 @@ class StatusReportTest {
         assertThat(report.membership().includes(report.answers().get(2))).isEmpty();
     }
 
-    private static StatusReport report(Answer... answers) {
+    private static StatusReport report(NodeAnswer... answers) {
         return new StatusReport(List.of(answers));
     }
 
-    private static Answer up(
+    private static NodeAnswer up(
             Endpoint endpoint,
             String role,
             long term,
@@ -244,15 +244,15 @@ class StatusReportTest {
             long applied,
             String digest,
             List<String> members) {
-        Answer.Up without = (Answer.Up) up(endpoint, role, term, leader, applied, digest, 0);
-        return new Answer.Up(
+        NodeAnswer.Up without = (NodeAnswer.Up) up(endpoint, role, term, leader, applied, digest, 0);
+        return new NodeAnswer.Up(
                 endpoint,
                 without.status(),
                 Optional.of(new Response.Members(endpoint.raftAddress(), members)),
                 Optional.empty());
     }
 
-    private static Answer up(
+    private static NodeAnswer up(
             Endpoint endpoint,
             String role,
             long term,
@@ -260,7 +260,7 @@ class StatusReportTest {
             long applied,
             String digest,
             int sessions) {
-        return new Answer.Up(
+        return new NodeAnswer.Up(
                 endpoint,
                 new NodeStatus(
                         endpoint.name(), role, term, leader, applied, digest, sessions, 2, 1),
@@ -270,7 +270,7 @@ class StatusReportTest {
 
     @Test
     void aReducedFailureToleranceIsShownAsTheLeaderSeesIt() {
-        Answer.Up leader = (Answer.Up) up(N1, "LEADER", 3, "n1", 5, "aa", 0);
+        NodeAnswer.Up leader = (NodeAnswer.Up) up(N1, "LEADER", 3, "n1", 5, "aa", 0);
         Response.ClusterView view =
                 new Response.ClusterView(
                         "id",
@@ -281,7 +281,7 @@ class StatusReportTest {
                                 new Response.MemberView(member(N3, MemberState.VOTER), false, "")));
         StatusReport report =
                 report(
-                        new Answer.Up(
+                        new NodeAnswer.Up(
                                 N1,
                                 leader.status(),
                                 Optional.empty(),
@@ -300,11 +300,11 @@ class StatusReportTest {
 
     @Test
     void aMemberBehindALoadBalancerIsNotTakenForOneAtAnotherAddress() {
-        Answer.Up leader = (Answer.Up) withMembers(up(N1, "LEADER", 3, "n1", 5, "aa", 0));
+        NodeAnswer.Up leader = (NodeAnswer.Up) withMembers(up(N1, "LEADER", 3, "n1", 5, "aa", 0));
         Response.Members ofAnother = new Response.Members(N2.raftAddress(), List.of());
         StatusReport report =
                 report(
-                        new Answer.Up(
+                        new NodeAnswer.Up(
                                 N3, leader.status(), Optional.of(ofAnother), leader.membership()));
         assertThat(report.membership().differences()).isEmpty();
     }

@@ -17,8 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Job control for a JVM started without {@code scripts/raft-lock}. Such a JVM must catch signals
- * and start the job itself. The JVM reserves SIGQUIT and SIGUSR2, and passes on no file descriptor
- * above 2.
+ * and start the job itself. The JVM reserves SIGQUIT and SIGUSR2, so they cannot be forwarded, and the job inherits no file descriptor above 2.
  *
  * <p>A shutdown hook cannot tell which signal arrived, so this class uses {@code sun.misc.Signal}.
  * It does so by reflection, because the compiler's warning about {@code sun.misc} cannot be
@@ -28,7 +27,7 @@ final class DirectControl implements JobControl {
     private static final List<String> SIGNAL_NAMES = List.of("HUP", "INT", "TERM", "USR1", "WINCH");
     private static final int MAX_PENDING = 64;
 
-    private final BlockingQueue<PassedSignal> pendingSignals =
+    private final BlockingQueue<ForwardedSignal> pendingSignals =
             new ArrayBlockingQueue<>(MAX_PENDING);
     private final Map<Object, Object> previousHandlers = new HashMap<>();
 
@@ -52,7 +51,7 @@ final class DirectControl implements JobControl {
                 Object signal = signalType.getConstructor(String.class).newInstance(name);
                 MethodHandle enqueue =
                         MethodHandles.dropArguments(
-                                offer.bindTo(PassedSignal.valueOf(name)), 0, signalType);
+                                offer.bindTo(ForwardedSignal.valueOf(name)), 0, signalType);
                 Object handler = MethodHandleProxies.asInterfaceInstance(handlerType, enqueue);
                 previousHandlers.put(signal, installHandler(signal, handler));
             }

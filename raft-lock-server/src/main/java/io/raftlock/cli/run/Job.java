@@ -17,10 +17,7 @@ import java.util.stream.Stream;
  * process group, and the groups that programs such as {@code timeout} create for their children.
  */
 final class Job {
-    /**
-     * A script that waits for the watchdog's start signal and exits if the pipe closes first, so
-     * that the command never runs unguarded.
-     */
+    /** A script that runs the command once the {@link Watchdog} has written a line to a pipe, the <em>gate</em>. If the pipe closes first, the script exits, so the command never runs without a watchdog. */
     private static final String GATE_SCRIPT = "read -r _ <\"$1\" && shift && exec -- \"$@\"";
 
     private final long id;
@@ -94,8 +91,7 @@ final class Job {
     }
 
     /**
-     * Whether a process has moved to another cgroup, as Snap applications do. Signals sent to this
-     * service's cgroup do not reach such a process.
+     * Whether one of the job's processes has moved to another cgroup, as Snap applications do. Signals sent to this JVM's cgroup do not reach such a process.
      */
     boolean hasLeftControlGroup() throws IOException {
         return processes().stream().anyMatch(Job::isInOtherControlGroup);
@@ -124,7 +120,7 @@ final class Job {
                 Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path process : processDirectories) {
                 long pid = Long.parseLong(process.toFile().getName());
-                if (ProcessStat.of(pid).filter(this::isLivingMember).isPresent()) {
+                if (ProcessStat.of(pid).filter(this::isLiveJobProcess).isPresent()) {
                     ProcessHandle.of(pid).ifPresent(processes::add);
                 }
             }
@@ -132,7 +128,7 @@ final class Job {
         return processes;
     }
 
-    private boolean isLivingMember(ProcessStat process) {
+    private boolean isLiveJobProcess(ProcessStat process) {
         return process.session() == id && process.isAlive();
     }
 }

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
  * already forked the job, so that the job inherits everything from the caller and nothing from the
  * JVM.
  *
- * <p>The shell reports {@code signal NAME}, {@code broadcast NAME} and the job's {@code exit CODE}
- * on one pipe, which a dedicated thread reads. The job reads its variables from a second pipe.
+ * <p>The shell reports {@code signal NAME}, {@code broadcast NAME} (a signal sent to every process) and the job's {@code exit CODE}
+ * on one pipe, which a dedicated thread reads. The job reads its fencing token, lock name and other start parameters from a second pipe.
  */
 final class Launcher implements JobControl {
     /**
@@ -57,7 +57,7 @@ final class Launcher implements JobControl {
                         Long.parseLong(parts[1]),
                         descriptorPath(parts[3]));
         FileReader events = new FileReader(descriptorPath(parts[2]), StandardCharsets.US_ASCII);
-        Thread reader = new Thread(() -> launcher.read(new BufferedReader(events)), "launcher");
+        Thread reader = new Thread(() -> launcher.readEvents(new BufferedReader(events)), "launcher");
         reader.setDaemon(true);
         reader.start();
         return launcher;
@@ -67,25 +67,25 @@ final class Launcher implements JobControl {
         return "/proc/self/fd/" + number;
     }
 
-    private void read(BufferedReader events) {
+    private void readEvents(BufferedReader events) {
         try (events) {
             for (String line = events.readLine(); line != null; line = events.readLine()) {
                 String value = line.substring(line.indexOf(' ') + 1);
                 if (line.startsWith("exit ")) {
                     exitCode.complete(Integer.valueOf(value));
                 } else {
-                    onSignal(PassedSignal.valueOf(value), line.startsWith("broadcast "));
+                    onSignal(ForwardedSignal.valueOf(value), line.startsWith("broadcast "));
                 }
             }
         } catch (IOException broken) {
             // Treat it as end of input: no more events will arrive.
         } finally {
             isShellGone = true;
-            exitCode.complete(PassedSignal.KILLED);
+            exitCode.complete(ForwardedSignal.SIGKILL_EXIT_CODE);
         }
     }
 
-    private void onSignal(PassedSignal signal, boolean isBroadcast) {
+    private void onSignal(ForwardedSignal signal, boolean isBroadcast) {
         if (isCatchingSignals) {
             // Like the kernel, drop signals that arrive faster than they are consumed.
             boolean unused = pendingSignals.offer(new ReceivedSignal(signal, isBroadcast));
@@ -135,7 +135,7 @@ final class Launcher implements JobControl {
         return new Job(jobPid, () -> jobHandle.ifPresent(ProcessHandle::destroyForcibly), exitCode);
     }
 
-    /** Leaves signals caught, so that none can prevent the release of the lock. */
+    /** Does nothing. Signals continue to be caught, so that they cannot terminate this process before it has released the lock. */
     @Override
     public void close() {}
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionException;
 /**
  * Acquires a lock and runs a command under it. The caller releases the lock by closing its client.
  *
+ * @param lock the lock or permit to acquire, either {@linkplain Wanted#within within a timeout} or {@linkplain Wanted#withoutLimit without one}
  * @param ttl the TTL of the client's session
  * @param conflictCode the exit code to use if another owner holds the lock
  */
@@ -31,21 +32,21 @@ public record LockedRun(
             throws IOException, InterruptedException {
         control.catchSignals();
         try (Watchdog watchdog = Watchdog.start()) {
-            CompletableFuture<Optional<LockGrant>> acquire = acquire(wait);
+            CompletableFuture<Optional<LockGrant>> pendingGrant = acquire(wait);
             long lastRunningNanos = System.nanoTime();
             while (true) {
-                Optional<PassedSignal> signal =
-                        control.awaitSignal(Supervisor.TICK)
+                Optional<ForwardedSignal> signal =
+                        control.awaitSignal(Supervisor.POLL_INTERVAL)
                                 .map(ReceivedSignal::signal)
-                                .filter(PassedSignal::isFatal);
+                                .filter(ForwardedSignal::isFatal);
                 JobControl.State state = control.state();
                 if (signal.isPresent() || state == JobControl.State.GONE) {
-                    return signal.map(PassedSignal::exitCode).orElse(PassedSignal.KILLED);
+                    return signal.map(ForwardedSignal::exitCode).orElse(ForwardedSignal.SIGKILL_EXIT_CODE);
                 }
                 if (state == JobControl.State.RUNNING) {
                     lastRunningNanos = System.nanoTime();
-                    if (acquire.isDone() && acquire.join().filter(this::needsRenewal).isEmpty()) {
-                        return run(command, acquire.join(), watchdog);
+                    if (pendingGrant.isDone() && pendingGrant.join().filter(this::needsRenewal).isEmpty()) {
+                        return run(command, pendingGrant.join(), watchdog);
                     }
                 } else if (System.nanoTime() - lastRunningNanos > ttl.toNanos()) {
                     return abandon("it was paused for longer than its TTL");

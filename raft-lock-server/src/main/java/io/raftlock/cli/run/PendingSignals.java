@@ -5,24 +5,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Merges duplicate reports of a signal. A broadcast (a signal sent to every process) reaches the
+ * Holds signals briefly before they are forwarded to the job, and merges duplicate reports of a signal. A broadcast (a signal sent to every process) reaches the
  * processes one at a time, so it takes a moment after the first report to learn whether the job
  * also received the signal. For use by one thread.
  */
 final class PendingSignals {
-    /** How long a sender may take to reach every process. */
+    /** How long a broadcast may take to reach every process, in hundredths of a second. After this time, a signal is <em>settled</em>: no more reports of it are expected. */
     static final long SETTLE_CENTIS = 25;
 
-    private record Pending(ReceivedSignal received, long dueCentis) {}
+    private record PendingSignal(ReceivedSignal received, long dueCentis) {}
 
-    private final Map<PassedSignal, Pending> pending = new LinkedHashMap<>();
+    private final Map<ForwardedSignal, PendingSignal> pendingBySignal = new LinkedHashMap<>();
 
     void add(ReceivedSignal received, long nowCentis) {
-        Pending firstReport = pending.get(received.signal());
+        PendingSignal firstReport = pendingBySignal.get(received.signal());
         if (firstReport == null) {
-            pending.put(received.signal(), new Pending(received, nowCentis + SETTLE_CENTIS));
+            pendingBySignal.put(received.signal(), new PendingSignal(received, nowCentis + SETTLE_CENTIS));
         } else if (received.isBroadcast()) {
-            pending.put(received.signal(), new Pending(received, firstReport.dueCentis()));
+            pendingBySignal.put(received.signal(), new PendingSignal(received, firstReport.dueCentis()));
         }
     }
 
@@ -32,11 +32,11 @@ final class PendingSignals {
      */
     List<ReceivedSignal> takeSettled(long nowCentis) {
         List<ReceivedSignal> settledSignals =
-                pending.values().stream()
+                pendingBySignal.values().stream()
                         .filter(each -> nowCentis >= each.dueCentis())
-                        .map(Pending::received)
+                        .map(PendingSignal::received)
                         .toList();
-        settledSignals.forEach(each -> pending.remove(each.signal()));
+        settledSignals.forEach(each -> pendingBySignal.remove(each.signal()));
         return settledSignals;
     }
 }

@@ -10,13 +10,13 @@ public interface RunListener {
     /** Called just before the command starts, with its process id. */
     void started(FencingToken token, long pid);
 
-    /** Called when the command is being terminated because it cannot keep the lock. */
+    /** Called when the command is losing the lock, and is therefore being terminated. */
     void losing(String why);
 
     /** Called if the lock was not acquired in time. The command has not run. */
     void notAcquired();
 
-    /** Called if the command will not run, for a reason other than a held lock. */
+    /** Called if the run is abandoned before the command starts, for a reason other than another owner holding the lock. */
     void abandoned(String why);
 
     /** Called once the command and all its processes have exited. */

@@ -14,16 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Supervises a job until its last process has exited: sends lease deadlines to the watchdog,
+ * Supervises a job until its last process has exited: sends lease deadlines to the {@link Watchdog},
  * forwards signals, and kills the job if the watchdog dies. For use by one thread.
  */
 final class Supervisor {
-    static final Duration TICK = Duration.ofMillis(20);
+    static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /**
-     * How long to wait for the reason for a shortened lease, which the client reports slightly
-     * later.
-     */
+    /** How long to wait to learn why the lock is being lost. The client shortens the lease slightly before it reports the reason. */
     private static final long REASON_TIMEOUT_MILLIS = 100;
 
     private final LockGrant grant;
@@ -37,11 +34,11 @@ final class Supervisor {
     private boolean isLockLost;
 
     /**
-     * Whether SIGTERM was received. Its sender then decides how long the job's processes may take
-     * to exit.
+     * Whether SIGTERM was received. If so, the sender decides how long processes may outlive the command, and {@link #killLeftoversCentis} is not scheduled.
      */
-    private boolean isStopping;
+    private boolean hasReceivedSigterm;
 
+/** When the command was first seen to have exited, on the clock of {@link Deadlines#nowCentis}. */
     private long commandEndCentis = Long.MAX_VALUE;
 
     /** When to kill the processes that outlive the command. */
@@ -77,21 +74,22 @@ final class Supervisor {
             // No timeout: the lock must stay held for as long as any process survives.
             while (!job.hasEnded()) {
                 job.kill();
-                Thread.sleep(TICK.toMillis());
+                Thread.sleep(POLL_INTERVAL.toMillis());
             }
         }
         listener.ended(job.exitCode());
         if (isLockLost && grant instanceof HeldGrant heldGrant) {
-            // Otherwise the lock history would show a normal session close instead of a loss.
+            // End the session as lost, so that the lock history shows a loss instead of a normal
+            // close.
             heldGrant.giveUpLease();
         }
         return isLockLost ? ExitCode.LOCK_LOST : job.exitCode();
     }
 
-    /** Returns when the job has ended, or has to be killed. */
+    /** Starts the job, and monitors it until it has ended or has to be killed. */
     private void supervise(Job job) throws IOException, InterruptedException {
         Deadlines sentDeadlines = Deadlines.of(Deadlines.nowCentis(), grant.remaining(), ttl);
-        watchdog.guard(job, sentDeadlines);
+        watchdog.startJob(job, sentDeadlines);
         while (true) {
             forwardSignals(job);
             // Check the job before the lease: if the lease is still valid afterwards, the job ended
@@ -107,15 +105,15 @@ final class Supervisor {
                 nextDeadlines = sentDeadlines;
             }
             if (state == JobControl.State.GONE) {
-                watchdog.terminate();
+                watchdog.terminateJob();
             }
             if (nextDeadlines.differFrom(sentDeadlines)) {
-                watchdog.move(nextDeadlines);
+                watchdog.updateDeadlines(nextDeadlines);
                 sentDeadlines = nextDeadlines;
             }
             long nowCentis = Deadlines.nowCentis();
             boolean isWatchdogAlive = watchdog.isAlive();
-            boolean isExpired = nowCentis >= nextDeadlines.killCentis() || watchdog.hasExpired();
+            boolean isExpired = nowCentis >= nextDeadlines.killCentis() || watchdog.hasDeadlinePassed();
             boolean mustKill =
                     !isWatchdogAlive
                             || nowCentis
@@ -125,26 +123,26 @@ final class Supervisor {
             }
             if (!isLockLost && (isExpired || !isWatchdogAlive || releaseRequest.isDone())) {
                 isLockLost = true;
-                watchdog.terminate();
+                watchdog.terminateJob();
                 listener.losing(
                         isWatchdogAlive || isExpired ? whyLost() : "its watchdog was killed");
             }
             if (hasEnded || mustKill) {
                 return;
             }
-            if (job.hasCommandEnded() && !isStopping) {
-                endLeftovers(nowCentis, nextDeadlines);
+            if (job.hasCommandEnded() && !hasReceivedSigterm) {
+                terminateLeftoverProcesses(nowCentis, nextDeadlines);
             }
         }
     }
 
-    /** Waits up to a tick for a signal, and forwards the signals that the job has not received. */
+    /** Waits up to {@link #POLL_INTERVAL} for a signal, and forwards the signals that the job has not received. */
     private void forwardSignals(Job job) throws IOException, InterruptedException {
-        Optional<ReceivedSignal> received = control.awaitSignal(TICK);
+        Optional<ReceivedSignal> received = control.awaitSignal(POLL_INTERVAL);
         long nowCentis = Deadlines.nowCentis();
         if (received.isPresent()) {
             signals.add(received.get(), nowCentis);
-            isStopping |= received.get().signal() == PassedSignal.TERM;
+            hasReceivedSigterm |= received.get().signal() == ForwardedSignal.TERM;
         }
         for (ReceivedSignal settledSignal : signals.takeSettled(nowCentis)) {
             if (!settledSignal.isBroadcast() || job.hasLeftControlGroup()) {
@@ -154,14 +152,13 @@ final class Supervisor {
     }
 
     /**
-     * Starts the termination grace period of processes that outlive the command. Waits briefly
-     * first, because the command may have died of a SIGTERM that has not been reported yet.
+     * Starts the termination grace period of processes that outlive the command. Does nothing until shortly after the command has exited, because the command may have died of a SIGTERM that has not been reported yet.
      */
-    private void endLeftovers(long nowCentis, Deadlines deadlines) {
+    private void terminateLeftoverProcesses(long nowCentis, Deadlines deadlines) {
         commandEndCentis = Math.min(commandEndCentis, nowCentis);
         if (killLeftoversCentis == Long.MAX_VALUE
                 && nowCentis - commandEndCentis >= PendingSignals.SETTLE_CENTIS) {
-            watchdog.terminate();
+            watchdog.terminateJob();
             killLeftoversCentis = nowCentis + deadlines.killCentis() - deadlines.termCentis();
         }
     }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A small process that enforces a job's deadlines, even if this JVM is paused or dead. The watchdog
+ * A small process that enforces a job's {@link Deadlines}, even if this JVM is paused or dead. The watchdog
  * runs in its own POSIX session, so signals that a terminal or shell sends to this JVM do not reach
  * it. It reads one instruction per line, and treats end of input as the death of this JVM. For use
  * by one thread.
@@ -45,19 +45,19 @@ final class Watchdog implements AutoCloseable {
     }
 
     /**
-     * Returns the pipe on which a job waits for {@link #guard}. It closes when the watchdog exits.
+     * Returns the pipe on which a job waits for {@link #startJob}. The pipe closes when the watchdog exits.
      */
     Path gate() {
         return Path.of("/proc/" + process.pid() + "/fd/4");
     }
 
     /** Sets the initial deadlines and lets the job start. This must be the first instruction. */
-    void guard(Job job, Deadlines initialDeadlines) {
+    void startJob(Job job, Deadlines initialDeadlines) {
         send(job.id() + " " + initialDeadlines.termCentis() + " " + initialDeadlines.killCentis());
     }
 
     /** Updates the deadlines. Has no effect once a deadline has passed. */
-    void move(Deadlines newDeadlines) {
+    void updateDeadlines(Deadlines newDeadlines) {
         send("deadlines " + newDeadlines.termCentis() + " " + newDeadlines.killCentis());
     }
 
@@ -67,12 +67,12 @@ final class Watchdog implements AutoCloseable {
     }
 
     /** Sends SIGTERM to the job, unless a deadline or an earlier call has already triggered it. */
-    void terminate() {
+    void terminateJob() {
         send("terminate");
     }
 
     /** Whether a deadline has passed. Becomes true before the job receives the resulting signal. */
-    boolean hasExpired() throws IOException {
+    boolean hasDeadlinePassed() throws IOException {
         return reports.ready();
     }
 
@@ -91,7 +91,7 @@ final class Watchdog implements AutoCloseable {
     }
 
     /**
-     * Tells the watchdog to kill the job and exit. It kills whole process groups, so a concurrent
+     * Tells the watchdog to kill the job and exit. The watchdog kills whole process groups, so a concurrent
      * fork cannot escape.
      */
     void killJob() throws InterruptedException {

@@ -12,7 +12,7 @@ class PendingSignalsTest {
     private final PendingSignals signals = new PendingSignals();
 
     private static ReceivedSignal term(boolean isBroadcast) {
-        return new ReceivedSignal(PassedSignal.TERM, isBroadcast);
+        return new ReceivedSignal(ForwardedSignal.TERM, isBroadcast);
     }
 
     @ParameterizedTest
@@ -27,7 +27,7 @@ class PendingSignalsTest {
 
     @Test
     void aBroadcastHidesNeitherAnotherSignalNorALaterOne() {
-        ReceivedSignal hangup = new ReceivedSignal(PassedSignal.HUP, false);
+        ReceivedSignal hangup = new ReceivedSignal(ForwardedSignal.HUP, false);
         signals.add(term(true), 0);
         signals.add(hangup, 0);
         assertThat(signals.takeSettled(SETTLE_CENTIS)).containsExactly(term(true), hangup);

@@ -16,16 +16,16 @@ import java.util.List;
 import java.util.Objects;
 
 /** Options that select the cluster and the credentials. */
-final class Cluster {
-    /** Longer than a healthy cluster takes to respond. */
+final class ClusterOptions {
+    /** The timeout of the ping in {@link #checkEncryption}. A healthy cluster responds sooner. */
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
-    @Mixin private @Nullable Targets targets;
+    @Mixin private @Nullable ConnectionOptions targets;
 
     @ArgGroup(exclusive = false)
     private @Nullable UserOptions user;
 
-    private Targets targets() {
+    private ConnectionOptions targets() {
         return Objects.requireNonNull(targets);
     }
 
@@ -42,15 +42,15 @@ final class Cluster {
         return targets().adminSecretIfAny(user);
     }
 
-    /** Returns a new sender of requests to the current leader. */
-    LeaderCalls leader() {
+    /** Returns a new {@link LeaderCalls} for this cluster, which the caller must close. */
+    LeaderCalls openLeaderCalls() {
         List<HostPort> nodes = addresses();
         return new LeaderCalls(targets().calls(user), nodes);
     }
 
     /** Returns a client builder configured with the endpoints, credentials and TLS options. */
-    RaftLockClient.Builder client() {
-        RaftLockClient.Builder builder = plainClient();
+    RaftLockClient.Builder clientBuilder() {
+        RaftLockClient.Builder builder = plaintextClientBuilder();
         targets().tls().ifPresent(builder::tls);
         return builder;
     }
@@ -68,8 +68,8 @@ final class Cluster {
         try {
             Duration unused = client.ping(PING_TIMEOUT);
         } catch (LockException unanswered) {
-            // The probe throws if TLS is required. The next request reports any other lasting
-            // failure.
+            // The probe throws if TLS is required. If another failure persists, the caller's next
+            // request reports it.
             try (StatusProbe probe = new StatusProbe(targets().calls())) {
                 StatusReport unused = probe.ask(targets().resolve());
             }
@@ -81,8 +81,8 @@ final class Cluster {
         return targets().isTlsOptional();
     }
 
-    /** Like {@link #client}, but without TLS. */
-    RaftLockClient.Builder plainClient() {
+    /** Like {@link #clientBuilder}, but without TLS. */
+    RaftLockClient.Builder plaintextClientBuilder() {
         RaftLockClient.Builder builder =
                 RaftLockClient.builder()
                         .endpoints(

@@ -12,8 +12,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** The result of querying one node for its status. */
-sealed interface Answer {
+/** The result of querying one node for its status: {@link Up} if it reported one, otherwise {@link Down}. */
+sealed interface NodeAnswer {
 
     /** Returns the endpoint that was queried. */
     Endpoint endpoint();
@@ -33,11 +33,11 @@ sealed interface Answer {
      * A node that responded. Each optional component is empty if the node is too old to report it,
      * or did not report it in time.
      *
-     * @param members the members according to the node's log
+     * @param members the raft addresses of the members, according to the node's log
      * @param membership the node's copy of the replicated membership, with all addresses
      * @param view the node's view of the cluster
      * @param info the node's version and start time
-     * @param progress the progress of the node's cluster
+     * @param progress the node's applied index, whether the cluster can grant locks, and which members are behind
      */
     record Up(
             Endpoint endpoint,
@@ -47,11 +47,11 @@ sealed interface Answer {
             Optional<ClusterView> view,
             Optional<NodeInfo> info,
             Optional<Response.Progress> progress)
-            implements Answer {
+            implements NodeAnswer {
         /** The role of a node that does not take part in the cluster yet. */
         private static final String NOT_STARTED = "UNINITIALIZED";
 
-        /** Creates the answer of a node that does not describe its cluster. */
+        /** Creates an answer without {@code view}, {@code info} and {@code progress}. */
         Up(
                 Endpoint endpoint,
                 NodeStatus status,
@@ -83,21 +83,20 @@ sealed interface Answer {
         }
 
         /**
-         * Returns the node's latest applied index. The index in the status can be seconds old if
-         * the state is large.
+         * Returns the node's latest applied index. Prefers {@code progress}, because the index in {@code status} can be seconds old if the state is large.
          */
         long appliedIndex() {
             return progress.map(Response.Progress::appliedIndex).orElse(status.appliedIndex());
         }
 
         /** Returns when the node started, to the second. */
-        Optional<Instant> started() {
+        Optional<Instant> startTime() {
             return info.map(node -> Instant.ofEpochMilli(node.startedEpochMillis()))
                     .map(time -> time.truncatedTo(ChronoUnit.SECONDS));
         }
 
         /** Whether the node claims to be the leader. */
-        boolean leads() {
+        boolean claimsLeadership() {
             return status.role().equals(StatusReport.LEADER);
         }
 
@@ -118,7 +117,7 @@ sealed interface Answer {
     }
 
     /** A node that did not respond, or did not respond with a status. */
-    record Down(Endpoint endpoint, String why) implements Answer {
+    record Down(Endpoint endpoint, String why) implements NodeAnswer {
         @Override
         public String name() {
             return endpoint.name();

@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Options that select the nodes to contact and how to connect to them. */
-final class Targets {
+final class ConnectionOptions {
     static final String CA_VARIABLE = "RAFT_LOCK_CA";
     private static final String CERT_VARIABLE = "RAFT_LOCK_CERT";
     private static final String KEY_VARIABLE = "RAFT_LOCK_KEY";
@@ -63,7 +63,7 @@ final class Targets {
                     "PEM file with the private key of the certificate. Default: RAFT_LOCK_KEY.")
     private @Nullable Path key;
 
-    Targets(Map<String, String> environment) {
+    ConnectionOptions(Map<String, String> environment) {
         this.environment = environment;
     }
 
@@ -135,16 +135,16 @@ final class Targets {
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
     }
 
-    private @Nullable Path file(@Nullable Path option, String variable) {
+    private @Nullable Path optionOrVariable(@Nullable Path option, String variable) {
         return option != null ? option : variable(variable).map(Path::of).orElse(null);
     }
 
-    private @Nullable Path authority() {
-        return file(authority, CA_VARIABLE);
+    private @Nullable Path explicitCaFile() {
+        return optionOrVariable(authority, CA_VARIABLE);
     }
 
     private @Nullable Path certificate() {
-        return file(certificate, CERT_VARIABLE);
+        return optionOrVariable(certificate, CERT_VARIABLE);
     }
 
     /** Returns a new request sender without a login, for requests that need no rights. */
@@ -196,7 +196,7 @@ final class Targets {
     }
 
     boolean isEncrypted() {
-        return authority() != null || certificate() != null || configuredTls().isPresent();
+        return explicitCaFile() != null || certificate() != null || configuredTls().isPresent();
     }
 
     /** Whether to fall back to plaintext for nodes that do not use TLS yet. */
@@ -205,7 +205,7 @@ final class Targets {
     }
 
     private @Nullable Path caFile() {
-        Path path = authority();
+        Path path = explicitCaFile();
         return path == null ? configuredTls().map(Tls::authority).orElse(null) : path;
     }
 
@@ -214,7 +214,7 @@ final class Targets {
     }
 
     private Path requiredKey() {
-        Path path = file(key, KEY_VARIABLE);
+        Path path = optionOrVariable(key, KEY_VARIABLE);
         if (path == null) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -229,7 +229,7 @@ final class Targets {
      * @throws CommandException if neither the configuration nor the environment has the secret
      */
     String adminSecret() {
-        return findSecret().orElseThrow(this::noSecret);
+        return findSecret().orElseThrow(this::noSecretError);
     }
 
     /**
@@ -246,7 +246,7 @@ final class Targets {
                 .or(() -> variable(SECRET_VARIABLE).map(SecretText::strip));
     }
 
-    private CommandException noSecret() {
+    private CommandException noSecretError() {
         Path config = config().map(NodeSource.Configuration::file).orElse(null);
         return new CommandException(
                 ExitCode.CANNOT_START,

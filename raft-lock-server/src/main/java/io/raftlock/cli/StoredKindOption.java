@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import java.util.List;
 
 /** The option that limits a command to latches, resized semaphores or reservations. */
-final class StoredKind {
+final class StoredKindOption {
     @Option(
             names = "--kind",
             paramLabel = "KIND",

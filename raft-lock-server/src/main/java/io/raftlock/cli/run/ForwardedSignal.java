@@ -4,7 +4,7 @@ package io.raftlock.cli.run;
  * The signals that are forwarded to a job, with their Linux numbers. Keep in sync with {@code
  * lib-run.sh}.
  */
-enum PassedSignal {
+enum ForwardedSignal {
     HUP(1),
     INT(2),
     QUIT(3),
@@ -17,14 +17,14 @@ enum PassedSignal {
     PWR(30);
 
     /** The exit code of a process killed by SIGKILL. */
-    static final int KILLED = 137;
+    static final int SIGKILL_EXIT_CODE = 137;
 
     /** The offset that shells add to a signal number to form an exit code. */
     private static final int SIGNAL_EXIT_BASE = 128;
 
     private final int number;
 
-    PassedSignal(int number) {
+    ForwardedSignal(int number) {
         this.number = number;
     }
 

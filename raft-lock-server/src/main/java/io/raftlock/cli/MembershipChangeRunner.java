@@ -14,18 +14,15 @@ import java.util.Optional;
  * Starts a membership change and reports its progress. The cluster completes the change on its own,
  * so the command can be interrupted and repeated.
  */
-record ChangeRun(StatusProbe probe, ChangeGoal goal, Output output) {
-    /**
-     * Short enough to feel responsive, but long enough to spare nodes that summarize a large state
-     * for their status.
-     */
+record MembershipChangeRunner(StatusProbe probe, ChangeGoal goal, Output output) {
+    /** The time between status queries. It is short enough to feel responsive, but limits the load on the nodes, which summarize their whole state for a status. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
      * Starts the change, waits up to {@code wait} for it to complete, and returns the exit code.
      */
     int run(StatusReport initialReport, String secret, Duration wait) throws InterruptedException {
-        if (goal.wasReached(initialReport)) {
+        if (goal.wasAlreadyReached(initialReport)) {
             print("unchanged", "nothing to do: " + goal.whyNothingToDo());
             return ExitCode.OK;
         }
@@ -53,14 +50,14 @@ record ChangeRun(StatusProbe probe, ChangeGoal goal, Output output) {
                 print("done", goal.outcome(members.get()));
                 return ExitCode.OK;
             }
-            String state = new ChangeProgress(goal, report, leaderAppliedIndex).text();
+            String progressText = new ChangeProgress(goal, report, leaderAppliedIndex).text();
             if (System.nanoTime() - startNanos >= wait.toNanos()) {
                 progress.showNow(
-                        "not done yet, but the cluster continues with the change: " + state);
-                output.printIfJson(json("unfinished", state));
+                        "not done yet, but the cluster continues with the change: " + progressText);
+                output.printIfJson(json("unfinished", progressText));
                 return ExitCode.NOT_FINISHED;
             }
-            progress.show(state);
+            progress.show(progressText);
             if (members.isPresent()) {
                 // The change may remove all the nodes that were queried at first.
                 endpoints = report.endpoints();

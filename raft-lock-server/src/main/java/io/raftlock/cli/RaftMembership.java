@@ -11,27 +11,28 @@ import java.util.Optional;
 /**
  * The members according to the Raft log. The log is authoritative; configuration files may differ.
  *
- * @param inLeaderLog the raft addresses of the members in the leader's log; empty if unknown
- * @param replicated the replicated membership; empty if some nodes run an older version
+ * @param answers the results of querying the nodes for their status
+ * @param addressesInLeaderLog the raft addresses of the members in the leader's log; empty if unknown
+ * @param replicated the membership in the replicated state, with ids and client addresses; empty if some nodes run an older version
  */
-record LoggedMembers(
-        List<Answer> answers, List<String> inLeaderLog, Optional<ReplicatedMembers> replicated) {
+record RaftMembership(
+        List<NodeAnswer> answers, List<String> addressesInLeaderLog, Optional<ReplicatedMembers> replicated) {
 
-    static LoggedMembers of(List<Answer> answers, Optional<Leader> leader) {
-        return new LoggedMembers(
+    static RaftMembership of(List<NodeAnswer> answers, Optional<Leader> leader) {
+        return new RaftMembership(
                 answers,
                 leader.flatMap(knownLeader -> answerOf(knownLeader.id(), answers))
-                        .map(LoggedMembers::membersInLogOf)
+                        .map(RaftMembership::membersInLogOf)
                         .orElse(List.of()),
                 ReplicatedMembers.newest(answers));
     }
 
-    private static Optional<Answer> answerOf(String id, List<Answer> answers) {
+    private static Optional<NodeAnswer> answerOf(String id, List<NodeAnswer> answers) {
         return answers.stream().filter(answer -> answer.name().equals(id)).findFirst();
     }
 
-    private static List<String> membersInLogOf(Answer answer) {
-        return answer instanceof Answer.Up up
+    private static List<String> membersInLogOf(NodeAnswer answer) {
+        return answer instanceof NodeAnswer.Up up
                 ? up.members().map(Members::addresses).orElse(List.of())
                 : List.of();
     }
@@ -40,23 +41,23 @@ record LoggedMembers(
      * Whether the node is a member according to the first available source: the replicated
      * membership, the leader's log, or the node's own log. Empty if none is available.
      */
-    Optional<Boolean> includes(Answer node) {
+    Optional<Boolean> includes(NodeAnswer node) {
         if (replicated.isPresent()) {
             return Optional.of(replicated.get().entryOf(node).isPresent());
         }
-        List<String> members = inLeaderLog.isEmpty() ? membersInLogOf(node) : inLeaderLog;
+        List<String> members = addressesInLeaderLog.isEmpty() ? membersInLogOf(node) : addressesInLeaderLog;
         return members.isEmpty() || node.raftAddress().isEmpty()
                 ? Optional.empty()
                 : Optional.of(members.contains(node.raftAddress()));
     }
 
     /** Returns the node's membership state, or empty if the cluster does not report one. */
-    Optional<MemberState> stateOf(Answer node) {
+    Optional<MemberState> stateOf(NodeAnswer node) {
         return replicated.flatMap(members -> members.entryOf(node)).map(Member::state);
     }
 
     /** Returns the nodes that were asked but are not members. */
-    List<Answer> nonMembers() {
+    List<NodeAnswer> nonMembers() {
         return answers.stream().filter(node -> !includes(node).orElse(true)).toList();
     }
 
@@ -64,22 +65,22 @@ record LoggedMembers(
      * Returns the raft addresses of members that cannot be queried, because neither the
      * configuration nor the cluster has their client addresses.
      */
-    List<String> missing() {
+    List<String> unqueryableAddresses() {
         if (replicated.isPresent()
                 || answers.stream().anyMatch(node -> node.endpoint().raftAddress().isEmpty())) {
             return List.of();
         }
-        List<String> queriedAddresses = answers.stream().map(Answer::raftAddress).toList();
-        return inLeaderLog.stream().filter(member -> !queriedAddresses.contains(member)).toList();
+        List<String> queriedAddresses = answers.stream().map(NodeAnswer::raftAddress).toList();
+        return addressesInLeaderLog.stream().filter(member -> !queriedAddresses.contains(member)).toList();
     }
 
     /** Returns a line for each difference between the nodes that were asked and the members. */
     List<String> differences() {
         List<String> lines = new ArrayList<>();
-        for (Answer node : nonMembers()) {
-            lines.add(difference(node));
+        for (NodeAnswer node : nonMembers()) {
+            lines.add(describeNonMember(node));
         }
-        for (String address : missing()) {
+        for (String address : unqueryableAddresses()) {
             lines.add(
                     "the log has a member at %s, which is missing from the configuration"
                             .formatted(address));
@@ -87,14 +88,14 @@ record LoggedMembers(
         return lines;
     }
 
-    private String difference(Answer node) {
-        if (node instanceof Answer.Up up && up.isNotStarted()) {
-            boolean isKnown =
+    private String describeNonMember(NodeAnswer node) {
+        if (node instanceof NodeAnswer.Up up && up.isNotStarted()) {
+            boolean hasMemberId =
                     replicated.filter(members -> members.ids().contains(node.name())).isPresent();
             return "%s is waiting to be added: raft-lock members %s %s --raft %s --client %s"
                     .formatted(
                             node.label(),
-                            isKnown ? "update" : "add",
+                            hasMemberId ? "update" : "add",
                             node.label(),
                             node.raftAddress(),
                             node.endpoint().address());

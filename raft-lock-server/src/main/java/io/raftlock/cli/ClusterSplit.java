@@ -14,73 +14,72 @@ import java.util.stream.Collectors;
  *
  * @param clusters the nodes grouped by cluster; there are at least two groups
  */
-record Split(List<List<Answer.Up>> clusters) {
+record ClusterSplit(List<List<NodeAnswer.Up>> clusters) {
     /**
      * Detects a split by comparing cluster ids, or leaders and members for nodes that report no
      * cluster id.
      */
-    static Optional<Split> find(List<Answer> answers) {
-        List<Answer.Up> nodes =
+    static Optional<ClusterSplit> find(List<NodeAnswer> answers) {
+        List<NodeAnswer.Up> nodes =
                 answers.stream()
-                        .filter(Answer.Up.class::isInstance)
-                        .map(Answer.Up.class::cast)
+                        .filter(NodeAnswer.Up.class::isInstance)
+                        .map(NodeAnswer.Up.class::cast)
                         .toList();
-        Map<String, List<Answer.Up>> byId =
+        Map<String, List<NodeAnswer.Up>> byId =
                 nodes.stream()
                         .filter(node -> !node.clusterId().isEmpty())
                         .collect(
                                 Collectors.groupingBy(
-                                        Answer.Up::clusterId,
+                                        NodeAnswer.Up::clusterId,
                                         LinkedHashMap::new,
                                         Collectors.toList()));
         return byId.size() > 1
-                ? Optional.of(new Split(List.copyOf(byId.values())))
+                ? Optional.of(new ClusterSplit(List.copyOf(byId.values())))
                 : findByLeaders(nodes.stream().filter(node -> !node.isNotStarted()).toList());
     }
 
-    private static Optional<Split> findByLeaders(List<Answer.Up> nodes) {
-        for (Answer.Up leader : nodes) {
-            if (leader.leads() && nodes.stream().anyMatch(node -> isForeign(node, leader))) {
-                Map<Boolean, List<Answer.Up>> sides =
+    private static Optional<ClusterSplit> findByLeaders(List<NodeAnswer.Up> nodes) {
+        for (NodeAnswer.Up leader : nodes) {
+            if (leader.claimsLeadership() && nodes.stream().anyMatch(node -> isInOtherCluster(node, leader))) {
+                Map<Boolean, List<NodeAnswer.Up>> byFollowsLeader =
                         nodes.stream()
                                 .collect(Collectors.partitioningBy(node -> follows(node, leader)));
                 return Optional.of(
-                        new Split(
+                        new ClusterSplit(
                                 List.of(
-                                        sides.getOrDefault(true, List.of()),
-                                        sides.getOrDefault(false, List.of()))));
+                                        byFollowsLeader.getOrDefault(true, List.of()),
+                                        byFollowsLeader.getOrDefault(false, List.of()))));
             }
         }
         return Optional.empty();
     }
 
-    private static boolean follows(Answer.Up node, Answer.Up leader) {
+    private static boolean follows(NodeAnswer.Up node, NodeAnswer.Up leader) {
         return node.name().equals(leader.name()) || node.status().leaderId().equals(leader.name());
     }
 
-    /**
-     * Whether the node belongs to a different cluster than the leader. A deposed leader of the same
-     * cluster may still claim to lead, but it has an older term than its successor, and each is in
-     * the other's log. An {@link MemberState#AWAITED} member has no log at all, so it cannot
-     * consider itself a voter.
-     */
-    private static boolean isForeign(Answer.Up node, Answer.Up leader) {
+    /** Whether the node belongs to a different cluster than the leader, for cases in which one of them reports no cluster id. */
+    private static boolean isInOtherCluster(NodeAnswer.Up node, NodeAnswer.Up leader) {
         if (follows(node, leader)
                 || !(node.clusterId().isEmpty() || leader.clusterId().isEmpty())) {
             return false;
         }
-        if (node.leads()) {
+        // Two nodes of one cluster can both claim to lead if one has been deposed. But then their
+        // terms differ, and each is a voter in the other's log.
+        if (node.claimsLeadership()) {
             return node.status().term() == leader.status().term()
-                    || isVoter(node, leader).equals(Optional.of(false));
+                    || isVoterAccordingTo(node, leader).equals(Optional.of(false));
         }
-        return isVoter(node, node).orElse(false)
+        // A member that the leader is still waiting for (AWAITED) has no log at all. If the node
+        // considers itself a voter, its log must come from another cluster.
+        return isVoterAccordingTo(node, node).orElse(false)
                 && ReplicatedMembers.newest(List.of(leader))
                         .flatMap(members -> members.stateOf(node.name()))
                         .equals(Optional.of(MemberState.AWAITED));
     }
 
     /** Whether the node is a voter according to the observer's log; empty if unknown. */
-    private static Optional<Boolean> isVoter(Answer.Up node, Answer.Up observer) {
+    private static Optional<Boolean> isVoterAccordingTo(NodeAnswer.Up node, NodeAnswer.Up observer) {
         return observer.members()
                 .map(Members::addresses)
                 .filter(voters -> !node.raftAddress().isEmpty())
@@ -93,10 +92,10 @@ record Split(List<List<Answer.Up>> clusters) {
                         + " stop the nodes of all but one, or correct the addresses if the clusters are meant to be separate")
                 .formatted(
                         clusters.size(),
-                        clusters.stream().map(Split::text).collect(Collectors.joining("; ")));
+                        clusters.stream().map(ClusterSplit::text).collect(Collectors.joining("; ")));
     }
 
-    private static String text(List<Answer.Up> cluster) {
+    private static String text(List<NodeAnswer.Up> cluster) {
         String nodes =
                 cluster.stream()
                         .map(node -> node.name() + " at " + node.endpoint().address())
@@ -105,7 +104,7 @@ record Split(List<List<Answer.Up>> clusters) {
     }
 
     /** Returns the id of the cluster, if any of its nodes reports it. */
-    static Optional<String> id(List<Answer.Up> cluster) {
-        return cluster.stream().map(Answer.Up::clusterId).filter(id -> !id.isEmpty()).findFirst();
+    static Optional<String> id(List<NodeAnswer.Up> cluster) {
+        return cluster.stream().map(NodeAnswer.Up::clusterId).filter(id -> !id.isEmpty()).findFirst();
     }
 }
