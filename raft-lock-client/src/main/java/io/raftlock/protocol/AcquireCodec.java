@@ -12,8 +12,8 @@ import java.util.List;
  * version 1.
  */
 final class AcquireCodec {
-    private static final int QUEUE = 1;
-    private static final int UNTIMED = 2;
+    private static final int QUEUE_FLAG = 1;
+    private static final int UNTIMED_FLAG = 2;
 
     private AcquireCodec() {}
 
@@ -31,7 +31,7 @@ final class AcquireCodec {
         WireCodec.writeName(out, lock.name());
         out.writeLong(lock.owner());
         // Version 1 reads this byte as a boolean, and treats any nonzero value as true.
-        out.writeByte((acquire.queue() ? QUEUE : 0) | (lock.terms().isUntimed() ? UNTIMED : 0));
+        out.writeByte((acquire.queue() ? QUEUE_FLAG : 0) | (lock.terms().isUntimed() ? UNTIMED_FLAG : 0));
         out.writeLong(lock.maxHoldMillis());
         WireCodec.writeText(out, lock.metadata());
     }
@@ -62,20 +62,21 @@ final class AcquireCodec {
         LockName name = WireCodec.readName(in);
         long owner = in.readLong();
         int flags = in.readUnsignedByte();
-        if (flags > (QUEUE | UNTIMED)) {
+        if (flags > (QUEUE_FLAG | UNTIMED_FLAG)) {
             throw new ProtocolException("unknown flags of an acquire: " + flags);
         }
         long maxHoldMillis = in.readLong();
         String metadata = WireCodec.readText(in);
-        AcquireTerms terms = AcquireTerms.of(minHoldMillis, others, (flags & UNTIMED) != 0);
+        AcquireTerms terms = AcquireTerms.of(minHoldMillis, others, (flags & UNTIMED_FLAG) != 0);
         return new Request.Acquire(
                 session,
                 number,
                 answeredUpTo,
-                (flags & QUEUE) != 0,
+                (flags & QUEUE_FLAG) != 0,
                 new LockRequest(name, owner, maxHoldMillis, metadata, mode, terms));
     }
 
+    /** Writes a take-up, which acquires a detached lock: the token and secret of the detached hold, followed by an acquire that does not queue. */
     static void writeTakeUp(ByteBuf out, Request.TakeUp takeUp) {
         out.writeLong(takeUp.token());
         out.writeLong(takeUp.secret());

@@ -7,13 +7,12 @@ import java.util.List;
  *
  * @param minHoldMillis how long after the grant the lock stays unavailable, even if the hold ends
  *     earlier
- * @param others the locks to acquire atomically with the named one
+ * @param others the other locks of a lock set, which are acquired atomically with {@link LockRequest#name}
  * @param isUntimed whether the owner blocks without a timeout until it has the lock. Such waits can
  *     deadlock
  * @param isCached whether the client wants to keep the lock after its use, until the cluster asks
  *     for it back with a {@link Response.Recall}
- * @param inUse the request numbers of the acquires whose cached locks the owner is using while it
- *     waits
+ * @param inUse the cached locks that the owner is using while it waits, each identified by the request number of its acquire
  */
 public record AcquireTerms(
         long minHoldMillis,
@@ -34,7 +33,7 @@ public record AcquireTerms(
         this(minHoldMillis, others, isUntimed, false, List.of());
     }
 
-    /** Returns the terms, using shared instances for the common cases, as there may be millions. */
+    /** Returns terms without caching options. Common values share an instance, because there may be millions of acquires. */
     public static AcquireTerms of(long minHoldMillis, List<LockName> others, boolean isUntimed) {
         if (minHoldMillis == 0 && others.isEmpty()) {
             return isUntimed ? UNTIMED : NONE;
@@ -43,9 +42,9 @@ public record AcquireTerms(
     }
 
     /** Returns a copy with the given caching options. */
-    public AcquireTerms withCaching(boolean cached, List<Long> used) {
-        return cached || !used.isEmpty()
-                ? new AcquireTerms(minHoldMillis, others, isUntimed, cached, used)
+    public AcquireTerms withCaching(boolean shouldCache, List<Long> holdsInUse) {
+        return shouldCache || !holdsInUse.isEmpty()
+                ? new AcquireTerms(minHoldMillis, others, isUntimed, shouldCache, holdsInUse)
                 : of(minHoldMillis, others, isUntimed);
     }
 

@@ -32,7 +32,7 @@ public enum ErrorCode {
      * response.
      */
     ALREADY_COMPLETED(13),
-    /** The session has too many unacknowledged responses. */
+    /** The session has too many responses that its client has not acknowledged. */
     TOO_MANY_REQUESTS(14),
     TOO_MANY_SESSIONS(15),
     /** The name is in use for another kind of lock. */

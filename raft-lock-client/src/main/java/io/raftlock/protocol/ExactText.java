@@ -6,12 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Converts text to UTF-8 and back without loss. Java's fast conversions replace malformed input;
+ * Converts text to UTF-8 and back without loss. The conversions in {@link String} silently replace malformed input;
  * {@code CharsetEncoder} and {@code CharsetDecoder} can report it, but are several times slower for
  * a lock name.
  */
 public final class ExactText {
-    /** The character that the fast conversion substitutes for malformed bytes. */
+    /** The character that the {@link String} constructor substitutes for malformed bytes. */
     private static final char REPLACEMENT = '\uFFFD';
 
     private ExactText() {}

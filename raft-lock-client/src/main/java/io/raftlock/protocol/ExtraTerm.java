@@ -3,21 +3,18 @@ package io.raftlock.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Additional acquire options. They cannot go into {@link AcquireTerms}, whose components cannot
- * change because that record has been released. Adding a constant here is enough to carry an option
+ * An acquire option ("term") that was added after {@link AcquireTerms} was published, and so cannot be a component of that record. Adding a constant here is enough to carry an option
  * through the wire, the log and snapshots. An option's value is a number, and 0 means that it is
  * not set.
  */
 public enum ExtraTerm {
     /**
-     * Set to 1 for a cached acquire on behalf of callers queued in the client. Its {@link
-     * Response.Grant} has spare tokens even if the lock has waiters, in which case the client also
-     * gets a {@link Response.Recall}.
+     * Set to 1 if the client wants to cache the lock and hand it from one locally queued caller to the next. The {@link Response.Grant} then includes spare tokens for those callers even if the lock has waiters in the cluster. If there are such waiters, the client also gets a {@link Response.Recall}.
      */
     HAND_OFF(128, 6),
 
     /**
-     * The request number of the acquire whose lock the calling thread took last and still holds.
+     * The request number of the enclosing acquire: the calling thread's most recent acquire whose lock it still holds.
      * This hint lets the new acquire bypass lock sets that are waiting for that thread. Since
      * version 4.
      */
@@ -29,8 +26,7 @@ public enum ExtraTerm {
     /**
      * Declares an option.
      *
-     * @param field at least 128, so that a node that does not know it refuses the acquire, and
-     *     greater than that of the previous constant
+     * @param field the field number, which must exceed that of the previous constant. It must be at least 128, so that a node that does not know the option refuses the acquire
      */
     ExtraTerm(int field, int format) {
         this.field = field;
@@ -47,7 +43,7 @@ public enum ExtraTerm {
         return format;
     }
 
-    /** Returns the term with this number, or null. */
+    /** Returns the term with this field number, or null. */
     public static @Nullable ExtraTerm find(int field) {
         for (ExtraTerm term : values()) {
             if (term.field == field) {

@@ -34,7 +34,7 @@ public record ExtraTerms(SortedMap<ExtraTerm, Long> values) {
         return isEmpty() ? 0 : values.keySet().stream().mapToInt(ExtraTerm::format).max().orElse(0);
     }
 
-    /** Returns the request for an acquire with these terms. */
+    /** Wraps the acquire with these terms, or returns it unchanged if there are none. */
     public Request.Numbered addTo(Request.Acquire acquire) {
         return isEmpty() ? acquire : new Request.AcquireWithExtras(acquire, this);
     }

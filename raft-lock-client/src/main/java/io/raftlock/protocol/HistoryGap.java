@@ -1,8 +1,7 @@
 package io.raftlock.protocol;
 
 /**
- * A range of the log for which the history lacks some or all holds. Its times are as in {@link
- * HoldRecord}. Internal, not public API.
+ * A range of the log for which the lock history lacks some or all holds. Its times use the same clock as those of a {@link HoldRecord}. Internal, not public API.
  *
  * @param afterPosition the start of the range, exclusive
  * @param lastPosition the end of the range, inclusive
@@ -16,25 +15,25 @@ public record HistoryGap(
         long toMillis,
         long count) {
 
-    /** Which holds are missing. */
+    /** Which holds are missing, and why. */
     public enum Kind implements HoldRecord.Coded {
         /** Any hold may be missing: the node was down, fell behind, or could not write. */
         NOT_RECORDED(1),
-        /** Lost holds, deleted because of their age or to free space. */
+        /** Records of {@linkplain HoldRecord.Outcome#isLoss lost} holds were deleted because of their age or to free space. */
         DELETED_LOST(2),
-        /** Deleted holds of more than a second. */
+        /** Records of holds that lasted more than a second were deleted. */
         DELETED_LONG(3),
-        /** Deleted holds of up to a second. */
+        /** Records of holds that lasted up to a second were deleted. */
         DELETED_SHORT(4),
-        /** Deleted holds of locks that had more than ten holds a minute. */
+        /** Records were deleted for locks that had more than ten holds a minute. */
         DELETED_BUSY(5),
-        /** Deleted losses of locks that were lost more than ten times a minute. */
+        /** Records of lost holds were deleted for locks that were lost more than ten times a minute. */
         DELETED_OFTEN_LOST(8),
         /**
-         * Holds of up to a second that were only counted, because there were too many to record.
+         * Holds that lasted up to a second were only counted, because there were too many to record.
          */
         COUNTED(6),
-        /** Current holds that did not fit into the response. */
+        /** Some current holds did not fit into the response. */
         STILL_HELD(7);
 
         private final int code;
@@ -49,7 +48,7 @@ public record HistoryGap(
         }
     }
 
-    /** Returns the gap that spans both, with this one's kind and the given count. */
+    /** Returns a gap that covers this gap and {@code other}, with this gap's kind and the given count. */
     public HistoryGap span(HistoryGap other, long total) {
         return new HistoryGap(
                 kind,

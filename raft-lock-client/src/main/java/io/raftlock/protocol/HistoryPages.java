@@ -11,13 +11,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Fills the gaps in the leader's history from other nodes. Each node records what it applies, so
- * one that was down lacks what the others have. Internal, not public API.
+ * Fills the gaps in the leader's lock history from other nodes. Each node records holds as it applies the log, so a node that was down may lack records that the others have. Internal, not public API.
  */
 public final class HistoryPages {
     private HistoryPages() {}
 
-    /** Returns the addresses of the nodes to ask as well; none if they could add nothing. */
+    /** Returns the addresses of the nodes that may be able to fill the page's unrecorded ranges; empty if the page has no such range. */
     public static List<String> nodesToAsk(Response.History page) {
         return unrecordedGaps(page).isEmpty() ? List.of() : page.otherNodes();
     }
@@ -26,18 +25,18 @@ public final class HistoryPages {
      * Merges another node's response to the same request into the page. A response that is not a
      * history page is ignored.
      *
-     * @param most the maximum number of ended holds in the result
+     * @param maxEndedHolds the maximum number of ended holds in the result
      */
-    public static Response.History complete(Response.History page, Response response, int most) {
+    public static Response.History complete(Response.History page, Response response, int maxEndedHolds) {
         if (!(response instanceof Response.History other) || !fillsGap(other, page)) {
             return page;
         }
-        // Neither node has looked beyond its cursor.
+        // Each node has searched back only as far as its own cursor, so stop at the newer cursor.
         HoldRecord.Id cursor = Collections.max(List.of(page.cursor(), other.cursor()));
         TreeMap<HoldRecord.Id, HoldRecord> endedHolds = new TreeMap<>(Collections.reverseOrder());
         for (HoldRecord hold : Stream.of(page, other).flatMap(p -> p.holds().stream()).toList()) {
             if (hold.outcome() != HoldRecord.Outcome.HELD && hold.id().compareTo(cursor) >= 0) {
-                endedHolds.merge(hold.id(), hold, HistoryPages::preferExact);
+                endedHolds.merge(hold.id(), hold, HistoryPages::preferExactTimes);
             }
         }
         List<HoldRecord> holds = new ArrayList<>(page.holds());
@@ -46,19 +45,19 @@ public final class HistoryPages {
             // A current hold may be the successor of a hold that only the other node recorded.
             if (hold.outcome() == HoldRecord.Outcome.HELD
                     && other.position() >= page.position()
-                    && isNew(hold, page)) {
+                    && isNewerThanPage(hold, page)) {
                 holds.add(hold);
             }
         }
         // A query by token also returns the lock's next hold, so a page may exceed the maximum.
-        int limit = Math.max(most, page.holds().size());
+        int limit = Math.max(maxEndedHolds, page.holds().size());
         endedHolds.values().stream().limit(limit).forEach(holds::add);
         return new Response.History(
                 page.nodeId(),
                 page.nowMillis(),
                 page.position(),
                 holds,
-                gaps(page, other),
+                mergeGaps(page, other),
                 endedHolds.size() > limit ? holds.get(holds.size() - 1).id() : cursor,
                 page.otherNodes());
     }
@@ -86,7 +85,7 @@ public final class HistoryPages {
     }
 
     /** Whether the page contains neither this hold nor a current or later hold of its lock. */
-    private static boolean isNew(HoldRecord currentHold, Response.History page) {
+    private static boolean isNewerThanPage(HoldRecord currentHold, Response.History page) {
         return page.holds().stream()
                 .filter(hold -> hold.name().equals(currentHold.name()))
                 .allMatch(
@@ -95,7 +94,7 @@ public final class HistoryPages {
                                         && hold.token() < currentHold.token());
     }
 
-    private static HoldRecord preferExact(HoldRecord first, HoldRecord second) {
+    private static HoldRecord preferExactTimes(HoldRecord first, HoldRecord second) {
         return first.isEstimated() && !second.isEstimated() ? second : first;
     }
 
@@ -103,7 +102,7 @@ public final class HistoryPages {
         return !unrecordedByBoth(page, other).equals(unrecordedGaps(page));
     }
 
-    private static List<HistoryGap> gaps(Response.History page, Response.History other) {
+    private static List<HistoryGap> mergeGaps(Response.History page, Response.History other) {
         List<HistoryGap> pageGaps = unrecordedGaps(page);
         Map<Kind, HistoryGap> gapsByKind = new EnumMap<>(Kind.class);
         Stream.concat(

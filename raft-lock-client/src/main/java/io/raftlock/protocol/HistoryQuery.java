@@ -1,7 +1,7 @@
 package io.raftlock.protocol;
 
 /**
- * Selects holds from the history. An empty string or 0 matches all. Internal, not public API.
+ * Selects holds from the lock history. A criterion that is empty or 0 matches every hold. Internal, not public API.
  *
  * @param name the name of the lock, or the prefix of the names
  * @param sinceMillis selects holds that had not ended by this epoch time
@@ -27,7 +27,7 @@ public record HistoryQuery(
         return token == 0 || (first <= token && token <= last);
     }
 
-    /** Whether a hold with wall-clock times is selected. An unknown time excludes no hold. */
+    /** Whether the query selects the hold, whose times must be epoch times. An unknown time satisfies any time criterion. */
     public boolean matches(HoldRecord hold) {
         return matchesName(hold.name().value())
                 && matchesTokens(hold.token(), hold.lastToken())

@@ -4,16 +4,15 @@ import java.util.Comparator;
 import java.util.Locale;
 
 /**
- * One hold in the history of a lock. Its times are on the cluster clock within a node, and since
- * the epoch in a response; 0 means unknown. Internal, not public API.
+ * One hold in the history of a lock. Inside a node, its times are on the cluster clock; in a response, they are epoch times. A time of 0 means unknown. Internal, not public API.
  *
  * @param id where the hold ended in the log, or {@link Id#OPEN}
  * @param lastToken the highest token that the holder could have; above {@code token} if the client
  *     cached the lock
- * @param session 0 for a Redis key or a reservation
+ * @param session the holder's session; 0 for a Redis key or a reservation
  * @param user the holder's user name; empty without authentication
  * @param isEstimated whether the epoch times are estimates, because the responding node never
- *     learned the wall clock of the leader at the time
+ *     learned the wall-clock time of the node that was then the leader
  * @param forcedBy the user who forced the release, or empty
  * @param reason the reason given for the forced release, or empty
  */
@@ -40,7 +39,7 @@ public record HoldRecord(
     /**
      * Identifies a record, and is the same on all nodes.
      *
-     * @param position the position of the entry that ended the hold, on the scale of fencing tokens
+     * @param position the log position of the entry that ended the hold; comparable with fencing tokens
      * @param ordinal the index among the holds that this entry ended
      */
     public record Id(long position, int ordinal) implements Comparable<Id> {
@@ -77,12 +76,13 @@ public record HoldRecord(
         }
     }
 
-    /** An enum with a code for the protocol and the store, and a word for JSON. */
+    /** An enum with a numeric code for the protocol and the history store, and a name for JSON. */
     public interface Coded {
         int code();
 
         String name();
 
+        /** Returns the name used in JSON, such as {@code session-expired}. */
         default String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
@@ -110,7 +110,7 @@ public record HoldRecord(
         SEMAPHORE(4),
         /** A key of the Redis port. */
         KEY(5),
-        /** What remains of a hold that was detached, or that ended within its minimum hold. */
+        /** A hold without a session. It keeps the lock unavailable after a hold was detached, or ended before its minimum hold time had passed. */
         RESERVATION(6);
 
         private final int code;
@@ -136,10 +136,12 @@ public record HoldRecord(
         /** A key or a reservation reached its expiry, which is a normal way for it to end. */
         EXPIRED(6, "expired"),
         CANCELLED(7, "cancelled before the caller got it"),
+        /** The holder turned the hold into a reservation; see {@link Request.DetachHold}. */
         DETACHED(8, "detached"),
+        /** A client acquired the reserved lock with a {@link Request.TakeUp}. */
         TAKEN_UP(9, "taken up"),
         REPLACED(10, "overwritten with another value"),
-        /** The client could not renew its lease, and closed the session before it expired. */
+        /** The client could not renew its lease, and closed the session without waiting for its expiry. */
         GAVE_UP(11, "holder gave up its lease");
 
         private final int code;

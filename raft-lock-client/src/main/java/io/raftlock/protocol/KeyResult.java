@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The result of a {@link KeyTransaction}. Since version 3.
  *
- * @param trueTests has a bit for each test that was true; bit 0 is the first test
+ * @param trueTests a bit mask of the tests that were true; bit 0 is the first test
  * @param hasTaken whether the transaction created a key under a name that was free
  * @param keys the keys in the order of the transaction's names
  */

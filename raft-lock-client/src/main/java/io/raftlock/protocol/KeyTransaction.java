@@ -4,8 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The lock operations of one Redis command or script. A key is a hold without a session, with a
- * value. All tests see the locks as they are before the first step. Since version 3.
+ * The lock operations of one Redis command or script. A <em>key</em> is a hold that has a value and no session. All tests see the locks as they are before the first step. Since version 3.
  *
  * @param keys distinct names, to which tests and steps refer by index
  * @param steps the guarded changes; at most one may apply to each name
@@ -52,8 +51,7 @@ public record KeyTransaction(
     }
 
     /**
-     * Returns the names under which the transaction creates keys, if the names are free and the
-     * guards are satisfied.
+     * Returns the names that the transaction tries to {@linkplain Action#TAKE take}. A key is created only if its name is free and the step's guard is satisfied.
      */
     public List<LockName> taken() {
         List<LockName> taken = new ArrayList<>(1);
@@ -78,7 +76,7 @@ public record KeyTransaction(
         return false;
     }
 
-    /** A condition on one name, whose index in the transaction's names is {@code key}. */
+    /** A condition on the name at index {@code key} of the transaction's names. */
     public record Test(int key, Check check, Bytes value, long millis) {
         public Test {
             require(key >= 0 && value.length() <= MAX_VALUE_BYTES);
@@ -128,7 +126,7 @@ public record KeyTransaction(
         }
     }
 
-    /** Tests that must be true, and tests that must be false. Bit 0 is the first test. */
+    /** The condition of a step, as bit masks of the tests that must be true and of those that must be false. Bit 0 is the first test. */
     public record Guard(long ifTrue, long ifFalse) {
         public static final Guard ALWAYS = new Guard(0, 0);
 
@@ -142,7 +140,7 @@ public record KeyTransaction(
     public record Step(Guard guard, Change change) {}
 
     /**
-     * A change to one name.
+     * A change to the name at index {@code key} of the transaction's names.
      *
      * @param millis the duration, counted from when the request takes effect, or {@link #NO_EXPIRY}
      */

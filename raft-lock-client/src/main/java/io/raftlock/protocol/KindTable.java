@@ -11,12 +11,12 @@ import java.util.function.ToIntFunction;
 
 /** Finds the kind of a message by its code or by its record class. Immutable. */
 public final class KindTable<K extends Enum<K>> {
-    private static final int CODES = 256;
+    private static final int CODE_COUNT = 256;
 
-    private final List<@Nullable K> byCode = new ArrayList<>(Collections.nCopies(CODES, null));
+    private final List<@Nullable K> byCode = new ArrayList<>(Collections.nCopies(CODE_COUNT, null));
     private final IdentityHashMap<Class<?>, K> byType = new IdentityHashMap<>();
 
-    /** Indexes the kinds. A record with several kinds maps to the first. */
+    /** Indexes the kinds. If several kinds share a record class, that class maps to the first of them. */
     public KindTable(K[] kinds, ToIntFunction<K> code, Function<K, Class<?>> type) {
         for (K kind : kinds) {
             if (byCode.set(code.applyAsInt(kind), kind) != null) {
@@ -26,7 +26,7 @@ public final class KindTable<K extends Enum<K>> {
         }
     }
 
-    /** Returns the kind with this code, an unsigned byte, or null. */
+    /** Returns the kind with this code (0 to 255), or null if there is none. */
     public @Nullable K find(int code) {
         return byCode.get(code);
     }

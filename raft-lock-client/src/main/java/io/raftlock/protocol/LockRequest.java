@@ -7,7 +7,7 @@ import java.util.List;
  * The arguments of an acquire, carried from the client's call to the replicated state. New options
  * belong in {@link ExtraTerm}.
  *
- * @param owner the number of the thread or grant, within the session, that is to hold the lock
+ * @param owner identifies the thread or {@code LockGrant} that is to hold the lock, within its session
  * @param maxHoldMillis the hold's time limit; 0 for none
  * @param metadata shown to anyone who asks for the holder of the lock
  */
@@ -57,15 +57,13 @@ public record LockRequest(
     }
 
     /**
-     * Returns a copy for a {@link Request.TakeUp} that inherits the minimum hold of its
-     * reservation. A take-up never waits, so the untimed flag is reused for this; older clients
-     * never set it.
+     * Returns a copy that keeps the minimum hold time of the detached lock that it acquires. Only for a {@link Request.TakeUp}. Such a request never waits, so its untimed flag is reused for this option; older clients never set the flag there.
      */
     public LockRequest keepingMinHold() {
         return withUntimed(true);
     }
 
-    /** Whether a take-up with this request inherits the minimum hold of its reservation. */
+    /** Whether this request, in a {@link Request.TakeUp}, keeps the minimum hold time of the detached lock. */
     public boolean keepsMinHold() {
         return terms.isUntimed();
     }

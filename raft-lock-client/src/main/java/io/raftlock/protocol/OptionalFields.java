@@ -8,16 +8,15 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The optional fields of version 2 at the end of a frame: number (1 byte), length (2 bytes), value.
- * Numbers are above 0 and ascend.
+ * The optional fields at the end of a frame, since protocol version 2. Each has a number (1 byte), a length (2 bytes) and a value. Field numbers are positive and in ascending order.
  *
  * @param membersField field 1: in a request, the membership version that the client knows; in a
  *     response, the members; null if absent
  * @param loginField field 2: the login of a {@link Request.Hello}; null if absent
  * @param recallField field 3: data about cached locks, encoded by {@link RecallCodec}; null if
  *     absent
- * @param extras the known fields numbered {@link #FIRST_REQUIRED} or higher
- * @param firstUnsupported the first required field that the reader does not know, or 0
+ * @param extras the known fields numbered {@link #FIRST_MUST_UNDERSTAND} or higher
+ * @param firstUnsupported the number of the first field that the reader neither knows nor may skip, or 0
  */
 record OptionalFields(
         @Nullable ByteBuf membersField,
@@ -25,8 +24,8 @@ record OptionalFields(
         @Nullable ByteBuf recallField,
         ExtraTerms extras,
         int firstUnsupported) {
-    /** A reader skips unknown fields below this number, and must know all others. */
-    private static final int FIRST_REQUIRED = 128;
+    /** A reader skips unknown fields below this number, but must understand any field from this number on. */
+    private static final int FIRST_MUST_UNDERSTAND = 128;
 
     private static final OptionalFields NONE =
             new OptionalFields(null, null, null, ExtraTerms.NONE, 0);
@@ -44,12 +43,12 @@ record OptionalFields(
         out.writeLong(version);
     }
 
-    /** Appends a field whose content is written by {@code value}. */
-    static void append(ByteBuf out, int number, Runnable value) {
+    /** Appends a field whose content is written by {@code writeValue}. */
+    static void append(ByteBuf out, int number, Runnable writeValue) {
         out.writeByte(number);
         out.writeShort(0);
         int start = out.writerIndex();
-        value.run();
+        writeValue.run();
         out.setShort(start - Short.BYTES, out.writerIndex() - start);
     }
 
@@ -98,17 +97,17 @@ record OptionalFields(
                                 .formatted(number, previousNumber));
             }
             ByteBuf value = in.readSlice(in.readUnsignedShort());
-            ExtraTerm term = number < FIRST_REQUIRED ? null : ExtraTerm.find(number);
+            ExtraTerm term = number < FIRST_MUST_UNDERSTAND ? null : ExtraTerm.find(number);
             if (number == 1) {
                 membersField = value;
             } else if (number == 2) {
                 loginField = value;
-            } else if (number == RecallCodec.FIELD) {
+            } else if (number == RecallCodec.FIELD_NUMBER) {
                 recallField = value;
             } else if (term != null) {
                 extras = extras.with(term, value.readLong());
                 requireEnd(value);
-            } else if (firstUnsupported == 0 && number >= FIRST_REQUIRED) {
+            } else if (firstUnsupported == 0 && number >= FIRST_MUST_UNDERSTAND) {
                 firstUnsupported = number;
             }
             previousNumber = number;

@@ -6,9 +6,9 @@ import io.netty.buffer.ByteBuf;
 
 import java.util.List;
 
-/** Encodes and decodes optional field 3, which carries data about cached locks and recalls. */
+/** Encodes and decodes {@linkplain OptionalFields optional field} 3, which carries data about cached locks and {@linkplain Response.Recall recalls}. */
 final class RecallCodec {
-    static final int FIELD = 3;
+    static final int FIELD_NUMBER = 3;
 
     private RecallCodec() {}
 
@@ -18,7 +18,7 @@ final class RecallCodec {
             AcquireTerms terms = acquire.lock().terms();
             OptionalFields.append(
                     out,
-                    FIELD,
+                    FIELD_NUMBER,
                     () ->
                             WIRE.writeList(
                                     out.writeBoolean(terms.isCached()),
@@ -51,19 +51,19 @@ final class RecallCodec {
             Response.Grant grant = granted.grant();
             OptionalFields.append(
                     out,
-                    FIELD,
+                    FIELD_NUMBER,
                     () -> out.writeLong(grant.firstSpare()).writeInt(grant.spareTokens()));
         } else if (response instanceof Response.KeptAlive keptAlive
                 && !keptAlive.recalled().isEmpty()) {
             OptionalFields.append(
-                    out, FIELD, () -> WIRE.writeList(out, keptAlive.recalled(), WIRE::write));
+                    out, FIELD_NUMBER, () -> WIRE.writeList(out, keptAlive.recalled(), WIRE::write));
         } else if (response instanceof Response.LockHeld lockHeld && lockHeld.isCached()) {
-            OptionalFields.append(out, FIELD, () -> out.writeLong(lockHeld.lastToken()));
+            OptionalFields.append(out, FIELD_NUMBER, () -> out.writeLong(lockHeld.lastToken()));
         } else if (response instanceof Response.LockDetails lock
                 && lock.holders().size() == 1
                 && lock.holders().get(0).isCached()) {
             OptionalFields.append(
-                    out, FIELD, () -> out.writeLong(lock.holders().get(0).lastToken()));
+                    out, FIELD_NUMBER, () -> out.writeLong(lock.holders().get(0).lastToken()));
         }
     }
 

@@ -27,8 +27,7 @@ public sealed interface Request {
             implements Request {}
 
     /**
-     * Attaches this connection to the session: from now on it acts for the session and receives its
-     * pushes, the messages that a node sends without a request.
+     * Attaches this connection to the session: from now on the connection acts for the session and receives the session's pushes (messages that a node sends without a request).
      */
     record Attach(SessionId session, SessionSecret secret) implements Request {}
 
@@ -46,7 +45,9 @@ public sealed interface Request {
 
     /**
      * Keeps the session alive, and asks for the state of the acquires that the client believes to
-     * be queued. A lost push thus only delays a grant.
+     * be queued. If a pushed grant is lost, the client thus still learns of it.
+     * 
+     * @param pending the request numbers of those acquires
      */
     record KeepAlive(SessionId session, List<Long> pending) implements Request {
         public KeepAlive {
@@ -64,7 +65,7 @@ public sealed interface Request {
             implements Numbered {
         /**
          * Creates an acquire of a mutex from the components that this record had in the first
-         * release. This constructor and their accessors remain for compatibility.
+         * release. This constructor and the accessors of those components remain for compatibility.
          */
         public Acquire(
                 SessionId session,
@@ -111,6 +112,7 @@ public sealed interface Request {
 
         @Override
         public int requiredVersion() {
+            // Only since version 3 may an acquire ask for more permits than its declared limit.
             return lock.mode().permits() > lock.mode().limit() ? 3 : kind().version();
         }
     }
@@ -199,11 +201,10 @@ public sealed interface Request {
     }
 
     /**
-     * Turns the hold of a mutex into a reservation, which lasts until it is taken up with the
-     * secret or expires. Since version 2.
+     * Detaches the hold of a mutex from its session. The lock stays reserved until a {@link TakeUp} presents the secret, or the reservation expires. Since version 2.
      *
      * @param reservedMillis the duration, counted from when the request takes effect
-     * @param secret the secret for the take-up; must not be 0
+     * @param secret the secret that the {@link TakeUp} must present; must not be 0
      */
     record DetachHold(
             SessionId session,
@@ -222,7 +223,7 @@ public sealed interface Request {
     }
 
     /**
-     * Acquires a lock that was detached. Since version 2.
+     * Takes up a reservation: acquires a lock that was detached with {@link DetachHold}. Since version 2.
      *
      * @param token the token of the hold that was detached
      * @param secret the secret with which it was detached
@@ -515,8 +516,7 @@ public sealed interface Request {
     record DescribeProgress() implements Request {}
 
     /**
-     * Reports that no caller waits for an HTTP acquire on this connection any more. The acquire
-     * keeps its place for a retry. Since version 4. Internal, not public API.
+     * Reports that the HTTP caller on this connection has stopped waiting for an acquire. The acquire keeps its place in the queue, so that a retry can resume it. Since version 4. Internal, not public API.
      */
     record CallerLeft(SessionId session, long acquireNumber) implements Request {}
 
@@ -576,7 +576,7 @@ public sealed interface Request {
     }
 
     /**
-     * A {@link Transact} with the guarantee that no earlier attempt has taken effect. If it would
+     * A {@link Transact} whose sender guarantees that no earlier attempt has taken effect. If the transaction would
      * change nothing, the leader may answer without writing to the log. Since version 4. Internal,
      * not public API.
      */
@@ -647,7 +647,7 @@ public sealed interface Request {
 
     /**
      * The first version of the protocol that supports this request with these values. A node of an
-     * older version closes the connection when it receives it.
+     * older version closes the connection when it receives such a request.
      */
     default int requiredVersion() {
         return kind().version();

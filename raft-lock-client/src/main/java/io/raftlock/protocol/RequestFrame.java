@@ -3,16 +3,15 @@ package io.raftlock.protocol;
 /**
  * A request with the header and the optional fields of its frame.
  *
- * @param group the lock group it is for
+ * @param group the target lock group; see {@link ProtocolLimits#DEFAULT_GROUP}
  * @param callId chosen by the client and echoed in the response; not 0
  * @param knownMembers the version of the {@link ClientAddresses} that the client has, 0 if it has
  *     none, or {@link #NOT_ASKED}. Since version 2
- * @param unsupportedField the first required field that the reader does not know, or 0; such a
- *     request has to be refused
+ * @param unsupportedField the number of the first field that the reader neither knows nor may skip, or 0. A request with such a field must be refused
  */
 public record RequestFrame(
         int group, long callId, Request request, long knownMembers, int unsupportedField) {
-    /** The client does not ask for the members. */
+    /** The value of {@code knownMembers} if the client does not ask for the members. */
     public static final long NOT_ASKED = -1;
 
     public RequestFrame(int group, long callId, Request request) {

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public sealed interface Response {
 
-    /** The version that both sides speak from now on. */
+    /** Answers a {@link Request.Hello} with the protocol version that both sides use from now on. */
     record Welcome(int version, String nodeId) implements Response {}
 
     /** The session is open, and this connection is attached to it. */
@@ -24,11 +24,10 @@ public sealed interface Response {
     record SessionClosed() implements Response {}
 
     /**
-     * Confirms that the session's TTL is renewed, counted from when the keep-alive was sent: the
-     * leader confirmed its leadership after receiving it. Also reports which of the queried
-     * acquires are no longer waiting, because they are granted or gone (ended, cancelled or never
-     * seen). Forcibly released holds are reported as gone even if they were not queried.
+     * Confirms that the session's TTL is renewed, counted from when the keep-alive was sent. This is safe because the leader confirmed its leadership after receiving the keep-alive.
      *
+     * @param grants the grants of the acquires that the keep-alive asked about
+     * @param gone the request numbers of the queried acquires that have ended, were cancelled or were never seen. Forcibly released holds are included even if they were not queried
      * @param recalled the recalls of current holds, repeated in case a push was lost. Since version
      *     2
      */
@@ -142,7 +141,7 @@ public sealed interface Response {
     }
 
     /**
-     * A lock that somebody holds or waits for.
+     * A lock that has holders or waiters.
      *
      * @param limit the lock's total number of permits
      * @param clockMillis the cluster clock
@@ -290,7 +289,7 @@ public sealed interface Response {
 
     /**
      * A human-readable description of how the node is exposed without TLS or authentication; empty
-     * if it is not, or if that is intended.
+     * if the node is not exposed, or is exposed intentionally.
      */
     record Exposure(String text) implements Response {}
 

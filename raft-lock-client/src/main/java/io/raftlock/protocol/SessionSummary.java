@@ -4,7 +4,7 @@ package io.raftlock.protocol;
  * A session in a listing.
  *
  * @param user the user who opened it; "anyone" without credentials
- * @param silentMillis the time since the leader last heard from it, or {@link #NOT_HEARD}
+ * @param silentMillis the time since the leader last heard from the session, or {@link #NOT_HEARD}
  * @param holds the number of its granted acquires
  * @param waits the number of its queued acquires
  */
@@ -16,6 +16,6 @@ public record SessionSummary(
         long silentMillis,
         int holds,
         int waits) {
-    /** The session has not connected to this leader yet. */
+    /** The value of {@code silentMillis} if the session has not connected to this leader yet. */
     public static final long NOT_HEARD = -1;
 }

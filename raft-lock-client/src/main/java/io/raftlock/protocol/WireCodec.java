@@ -23,7 +23,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
     /** Begins the first frame, so that a peer of another protocol is recognized at once. */
     private static final int MAGIC = 0x52464C4B;
 
-    private static final int MAX_LIST = 65_535;
+    private static final int MAX_LIST_SIZE = 65_535;
 
     /**
      * How many components of a {@link LockParty} are in the body of {@link Response.LockDetails}.
@@ -67,7 +67,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
                         4, UserChange.Grant.class,
                         5, UserChange.Revoke.class));
 
-        // The remaining components are optional fields.
+        // The body has only the first 3 or 5 components; the rest are sent as optional fields.
         defineFirst(Response.KeptAlive.class, 3);
         defineFirst(Response.LockHeld.class, 5);
         define(Response.Grant.class, WireCodec::readGrant, WireCodec::writeGrant);
@@ -156,7 +156,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
 
     @Override
     protected void writeSize(ByteBuf out, int size) {
-        if (size > MAX_LIST) {
+        if (size > MAX_LIST_SIZE) {
             throw new IllegalArgumentException("list of " + size + " values");
         }
         out.writeShort(size);
@@ -191,11 +191,11 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
     }
 
     static void writeValue(ByteBuf out, Bytes value) {
-        writeBytes(out, value.toArray(), MAX_LIST);
+        writeBytes(out, value.toArray(), MAX_LIST_SIZE);
     }
 
     static Bytes readValue(ByteBuf in) {
-        return new Bytes(readBytes(in, MAX_LIST));
+        return new Bytes(readBytes(in, MAX_LIST_SIZE));
     }
 
     static void writeText(ByteBuf out, String text) {
