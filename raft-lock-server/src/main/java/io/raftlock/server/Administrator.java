@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Handles membership changes, leadership transfers and backups. For use by any thread. */
+/** Handles membership changes, leadership transfers, backups and queries about the cluster. For use by any thread. */
 final class Administrator implements Administration {
     private final Optional<AdminSecret> secret;
     private final RaftGroup group;
@@ -120,6 +120,7 @@ final class Administrator implements Administration {
         return ServerConfig.Member.parse(member.id(), member.raft(), member.client()).addresses();
     }
 
+    /** Returns a refusal if the admin secret is not accepted, or null if it is. */
     @Override
     public Response.@Nullable Refused objectionTo(String adminSecret) {
         if (secret.isEmpty()) {

@@ -57,8 +57,8 @@ final class ClassPreloader {
         for (String location : locations) {
             try {
                 classesIn(location).forEach(name -> load(loader, name));
-            } catch (IOException noJar) {
-                LOG.debug("classes in {} are not preloaded", location, noJar);
+            } catch (IOException notAJar) {
+                LOG.debug("classes in {} are not preloaded", location, notAJar);
             }
         }
     }
@@ -94,9 +94,9 @@ final class ClassPreloader {
         try {
             // Asking for its constructors links the class, but does not initialise it.
             Constructor<?>[] unused = Class.forName(name, false, loader).getDeclaredConstructors();
-        } catch (ClassNotFoundException | LinkageError incomplete) {
+        } catch (ClassNotFoundException | LinkageError missingDependency) {
             // Some optional classes of the engine depend on libraries that are absent.
-            LOG.debug("{} is not preloaded", name, incomplete);
+            LOG.debug("{} is not preloaded", name, missingDependency);
         }
     }
 }

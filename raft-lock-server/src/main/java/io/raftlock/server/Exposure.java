@@ -23,15 +23,15 @@ import java.util.stream.Stream;
 final class Exposure implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
 
-    /** The time allowed for a follower to replicate the users once it has found the leader. */
+    /** The time allowed for a follower to replicate the user accounts once it has found the leader. */
     private static final int CATCH_UP_SECONDS = 10;
 
     private final NodeConfig config;
     private final ReplicatedLog log;
-    private final ScheduledExecutorService checks =
+    private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("exposure", true));
 
-    /** Owned by the {@link #checks} thread. */
+    /** Owned by the {@link #scheduler} thread. */
     private int secondsWithLeader;
 
     Exposure(NodeConfig config, ReplicatedLog log) {
@@ -77,11 +77,11 @@ final class Exposure implements AutoCloseable {
                 .ifPresent(exposure -> logWarning(exposure, "require \"tls\" (docs/security.md)"));
         if (config.needsProtection()) {
             Future<?> unused =
-                    checks.scheduleWithFixedDelay(this::checkUsers, 1, 1, TimeUnit.SECONDS);
+                    scheduler.scheduleWithFixedDelay(this::checkAuthenticationOnceCaughtUp, 1, 1, TimeUnit.SECONDS);
         }
     }
 
-    private void checkUsers() {
+    private void checkAuthenticationOnceCaughtUp() {
         if (log.isLeading() || (hasLeader(log) && ++secondsWithLeader >= CATCH_UP_SECONDS)) {
             anonymousAccess(config, log)
                     .ifPresent(
@@ -101,6 +101,6 @@ final class Exposure implements AutoCloseable {
 
     @Override
     public void close() {
-        checks.shutdown();
+        scheduler.shutdown();
     }
 }

@@ -23,7 +23,7 @@ public final class GroupSetup {
     private GroupSetup() {}
 
     /**
-     * Probes which members are running, using this node's certificate.
+     * Takes a census: probes which members are running, using this node's certificate.
      *
      * @throws ConfigException if the node's TLS files cannot be used
      */

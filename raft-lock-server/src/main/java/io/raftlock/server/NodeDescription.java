@@ -81,6 +81,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     @Override
     public Response info() {
         int format = log.read(LockStateMachine::format);
+        // True if a hold-format setting, here or on another member, caps the log format.
         boolean isFormatHeldBack =
                 nodeConfig.formatLimit() < Formats.NEWEST
                         || log.unheldFormatOfAll() < log.formatOfAll();
@@ -116,6 +117,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
         return config.self().client().toString();
     }
 
+    /** Returns the client address of another member; empty for this node or an unknown member. */
     @Override
     public String addressOfOther(String memberId) {
         // A node that cannot confirm its leadership must not redirect clients to itself.
@@ -140,6 +142,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
                 .orElse("");
     }
 
+    /** Returns why the session TTL is not allowed, or empty if it is. */
     @Override
     public Optional<String> objectionToTtl(long ttlMillis) {
         Duration ttl = Duration.ofMillis(ttlMillis);
@@ -171,10 +174,10 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     }
 
     private static void answerAsync(
-            Executor thread, Supplier<Response> query, Consumer<Response> answer) {
+            Executor executor, Supplier<Response> query, Consumer<Response> answer) {
         try {
-            thread.execute(() -> answer.accept(query.get()));
-        } catch (RejectedExecutionException tooMany) {
+            executor.execute(() -> answer.accept(query.get()));
+        } catch (RejectedExecutionException queueFull) {
             answer.accept(new Response.Refused(ErrorCode.BUSY, "too many status requests at once"));
         }
     }
@@ -221,7 +224,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
             int waiters,
             long startNanos,
             long durationNanos) {
-        private static final int REUSE_FACTOR = 10;
+        private static final int CACHE_TIME_FACTOR = 10;
 
         static StateSummary of(Snapshot state, long nowNanos) {
             return new StateSummary(
@@ -235,7 +238,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
         }
 
         boolean isFresh(long nowNanos) {
-            return nowNanos - startNanos < REUSE_FACTOR * durationNanos;
+            return nowNanos - startNanos < CACHE_TIME_FACTOR * durationNanos;
         }
     }
 

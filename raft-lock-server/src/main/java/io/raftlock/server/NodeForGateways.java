@@ -6,7 +6,7 @@ import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.net.ClientListener;
 import io.raftlock.server.net.NodeFacts;
 
-/** The parts of a node that its gateways use. */
+/** The parts of a node that its gateways (the HTTP API and the Redis port) use. */
 record NodeForGateways(ReplicatedLog log, NodeFacts facts, ClientListener clients)
         implements GatewayNode {
     @Override

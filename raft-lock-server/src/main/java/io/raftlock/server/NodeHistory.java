@@ -47,7 +47,7 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
         history =
                 sizeBytes > 0
                         ? new LockHistory(
-                                new Facts(config.server(), group, clock),
+                                new NodeView(config.server(), group, clock),
                                 DataDirectory.history(config.server().dataDir()),
                                 sizeBytes,
                                 config.get(ConfigKeys.HISTORY_RETENTION),
@@ -57,7 +57,7 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
         metrics.countDroppedHistory(history == null ? () -> 0 : history::droppedEntries);
     }
 
-    private record Facts(ServerConfig config, RaftGroup group, NodeClock clock)
+    private record NodeView(ServerConfig config, RaftGroup group, NodeClock clock)
             implements LockHistory.Node {
         @Override
         public String id() {
@@ -109,6 +109,7 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
                 : history.ask(request, isVisible);
     }
 
+    /** Counts a failed acquire that was answered without a log entry. */
     @Override
     public void failedUnlogged(LockName name) {
         if (history != null) {
@@ -145,8 +146,8 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
     }
 
     @Override
-    public void entryApplied(long previous, long position, long clockMillis) {
-        observer.entryApplied(previous, position, clockMillis);
+    public void entryApplied(long previousPosition, long position, long clockMillis) {
+        observer.entryApplied(previousPosition, position, clockMillis);
     }
 
     @Override

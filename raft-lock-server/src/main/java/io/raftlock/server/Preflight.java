@@ -43,7 +43,7 @@ public final class Preflight {
     /**
      * Like {@link #check(NodeConfig)}, for a node that may be running, so its ports may be in use.
      * Also checks what startup would verify next: that the certificate names this node, that the
-     * data directory belongs to it, and that RocksDB loads.
+     * data directory belongs to this node, and that RocksDB loads.
      */
     public static void checkForRestart(NodeConfig nodeConfig) throws NodeStartException {
         checkResources(nodeConfig, false);
@@ -51,6 +51,7 @@ public final class Preflight {
         for (String host : GroupSetup.ownHosts(config)) {
             config.tls().ifPresent(tls -> NodeTls.checkHost(tls, host));
         }
+        // Reading the membership file fails if the directory belongs to another node.
         Optional<String> unused =
                 DataDirectory.membership(
                         config.dataDir(), config.cluster(), config.nodeId(), Function.identity());
@@ -129,11 +130,11 @@ public final class Preflight {
                                         dataDir));
             }
         } catch (IOException failure) {
-            throw new ConfigException("data-dir", explain(nearestExistingPath, failure));
+            throw new ConfigException("data-dir", describeWriteFailure(nearestExistingPath, failure));
         }
     }
 
-    private static String explain(Path directory, IOException failure) {
+    private static String describeWriteFailure(Path directory, IOException failure) {
         if (failure instanceof AccessDeniedException) {
             return directory + " is not writable: give write access to the user that runs the node";
         }

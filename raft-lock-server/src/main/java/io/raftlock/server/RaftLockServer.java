@@ -84,6 +84,7 @@ public final class RaftLockServer implements AutoCloseable {
         tickLoop = new TickLoop(failure -> fatalHandler.fatal("the tick thread failed", failure));
         group = new RaftGroup(GroupSetup.settings(nodeConfig, tls), fatalHandler);
         group.holdFormat(nodeConfig.formatLimit());
+        // After a restore, tokens must exceed any that the lost cluster could have issued by now.
         group.liftTokensAbove(() -> FirstState.tokensBefore(Instant.now()));
         backups =
                 new Backups(
@@ -139,7 +140,7 @@ public final class RaftLockServer implements AutoCloseable {
         return start(config, StateLimit.ofOwnHeap(), fatalHandler);
     }
 
-    /** Like {@link #start(NodeConfig, FatalHandler)}, with the defaults for all other settings. */
+    /** Like {@link #start(NodeConfig, FatalHandler)}, with defaults for the settings that a {@link ServerConfig} lacks. */
     public static RaftLockServer start(ServerConfig config, FatalHandler fatalHandler)
             throws NodeStartException {
         return start(NodeConfig.of(config), fatalHandler);

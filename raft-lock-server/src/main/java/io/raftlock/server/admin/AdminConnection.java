@@ -21,10 +21,10 @@ import java.nio.charset.StandardCharsets;
 
 /** Answers the requests on an HTTP connection. */
 final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
-    static final ConnectionLog CLOSED = new ConnectionLog("HTTP port");
+    static final ConnectionLog CONNECTION_LOG = new ConnectionLog("HTTP port");
 
     static final int MAX_BODY_BYTES = 8 * 1024;
-    private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
+    private static final String TEXT_CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final AdminPages pages;
     private final HttpRules rules;
@@ -37,7 +37,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpRequest request) {
         if (!ctx.channel().isWritable()) {
-            CLOSED.close(ctx.channel(), "it keeps sending requests without reading the responses");
+            CONNECTION_LOG.close(ctx.channel(), "it keeps sending requests without reading the responses");
             return;
         }
         if (request.decoderResult().isSuccess() && hasBody(request)) {
@@ -55,8 +55,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
     }
 
     /**
-     * Returns whether the request declares a body. No page reads one, so the response does not wait
-     * for it.
+     * Returns whether the request declares a body. No endpoint reads a body, so the response is sent without waiting for the body to arrive.
      */
     private static boolean hasBody(HttpRequest request) {
         return HttpUtil.getContentLength(request, 0L) > 0
@@ -103,7 +102,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
                         HttpVersion.HTTP_1_1,
                         status,
                         Unpooled.copiedBuffer(body, StandardCharsets.UTF_8));
-        response.headers().set(HttpHeaderNames.CONTENT_TYPE, TEXT);
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, TEXT_CONTENT_TYPE);
         response.headers().set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes());
         return response;
     }

@@ -24,14 +24,14 @@ import java.util.concurrent.TimeUnit;
 public final class AdminListener implements AutoCloseable {
     static final int MAX_CONNECTIONS = 256;
     private static final int IDLE_SECONDS = 30;
-    private static final long STOP_MILLIS = 500;
+    private static final long STOP_TIMEOUT_MILLIS = 500;
 
     private final EventLoopGroup loop = Sockets.loops(1, "admin-io");
 
     /** The connection limit. This port does not authenticate, so any connection may be evicted. */
     private final ConnectionLimit limit =
             new ConnectionLimit(
-                    MAX_CONNECTIONS, AdminConnection.CLOSED, FileDescriptors.Use.MONITORING::admit);
+                    MAX_CONNECTIONS, AdminConnection.CONNECTION_LOG, FileDescriptors.Use.MONITORING::admit);
 
     /**
      * Binds the port and serves it.
@@ -41,7 +41,7 @@ public final class AdminListener implements AutoCloseable {
      */
     public void open(InetSocketAddress address, AdminPages pages, @Nullable TlsPort tls)
             throws IOException {
-        ChannelFuture bound =
+        ChannelFuture bindResult =
                 Sockets.server()
                         .group(loop)
                         .childHandler(
@@ -53,14 +53,14 @@ public final class AdminListener implements AutoCloseable {
                                 })
                         .bind(address)
                         .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException("cannot listen on " + address, bound.cause());
+        if (!bindResult.isSuccess()) {
+            throw new IOException("cannot listen on " + address, bindResult.cause());
         }
     }
 
     void accept(Channel channel, AdminPages pages, @Nullable TlsPort tls) {
         if (!limit.admit(channel, System.nanoTime())) {
-            AdminConnection.CLOSED.close(
+            AdminConnection.CONNECTION_LOG.close(
                     channel, "%d connections are already open".formatted(limit.count()));
             return;
         }
@@ -69,7 +69,7 @@ public final class AdminListener implements AutoCloseable {
                 .addLast(
                         tls == null
                                 ? new PlainPort("HTTP port")
-                                : tls.entrance(PlainRefusal::replaceConnection),
+                                : tls.entrance(PlainRefusal::replaceAdminHandler),
                         new HttpServerCodec(),
                         rules,
                         // The timeouts follow the decoder, so that a partial request does not count
@@ -82,7 +82,7 @@ public final class AdminListener implements AutoCloseable {
     /** Closes the port and all connections. */
     @Override
     public void close() {
-        loop.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(2 * STOP_MILLIS);
+        loop.shutdownGracefully(0, STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly(2 * STOP_TIMEOUT_MILLIS);
     }
 }

@@ -8,7 +8,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** Tells a plaintext caller that the port requires TLS, and closes the connection. */
 final class PlainRefusal extends SimpleChannelInboundHandler<HttpRequest> {
-    static void replaceConnection(ChannelPipeline pipeline) {
+    static void replaceAdminHandler(ChannelPipeline pipeline) {
         pipeline.replace(AdminConnection.class, null, new PlainRefusal());
     }
 

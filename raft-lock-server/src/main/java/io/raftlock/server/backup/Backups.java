@@ -23,8 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Serves backups to operators in parts. Each backup is spooled to a file in the data directory. The
- * file is deleted after a minute without reads or, once fully read, when the next backup begins. A
+ * Serves backups to operators in parts. Each backup is spooled to a file in the data directory. The file is deleted after a minute without reads. A fully read file is also deleted when the next backup begins. A
  * dedicated thread owns the files; requests may come from any thread.
  */
 public final class Backups implements AutoCloseable {
@@ -59,10 +58,10 @@ public final class Backups implements AutoCloseable {
      *
      * @param cluster the cluster name
      * @param directory where to create the spool files
-     * @param spareBytes the disk space that the spool files must leave free
+     * @param minFreeBytes the disk space that the spool files must leave free
      */
-    public Backups(String cluster, ReplicatedLog log, Path directory, long spareBytes) {
-        this(cluster, log, new SpoolFile.Location(directory, spareBytes), MAX_IDLE);
+    public Backups(String cluster, ReplicatedLog log, Path directory, long minFreeBytes) {
+        this(cluster, log, new SpoolFile.Location(directory, minFreeBytes), MAX_IDLE);
     }
 
     Backups(String cluster, ReplicatedLog log, SpoolFile.Location location, Duration maxIdle) {
@@ -80,12 +79,12 @@ public final class Backups implements AutoCloseable {
     public void read(Request.ReadBackup request, Consumer<Response> answer) {
         if (request.backup() != 0) {
             runOnBackupThread(
-                    () -> answer.accept(part(request.backup(), request.offset())), answer);
+                    () -> answer.accept(readPart(request.backup(), request.offset())), answer);
         } else if (log.isLeading()) {
             log.confirmLeadership(
                     isConfirmed -> {
                         if (isConfirmed) {
-                            runOnBackupThread(() -> answer.accept(begin()), answer);
+                            runOnBackupThread(() -> answer.accept(startBackup()), answer);
                         } else {
                             answer.accept(new Response.NotLeader(""));
                         }
@@ -103,10 +102,10 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    private Response begin() {
-        closeIdle();
+    private Response startBackup() {
+        closeIdleFiles();
         // A finished download is kept only in case its last response was lost.
-        openFiles.values().removeIf(SpoolFile::closeIfRead);
+        openFiles.values().removeIf(SpoolFile::closeIfFullyRead);
         if (openFiles.size() >= MAX_OPEN) {
             return new Response.Refused(
                     ErrorCode.BUSY,
@@ -123,7 +122,7 @@ public final class Backups implements AutoCloseable {
                     "A backup is being read: {} bytes, with everything up to entry {}",
                     file.length(),
                     backup.state().appliedIndex());
-            return part(id, 0);
+            return readPart(id, 0);
         } catch (IOException failure) {
             LOG.warn("A backup cannot be written", failure);
             return new Response.Refused(
@@ -134,7 +133,7 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    private Response part(long id, long offset) {
+    private Response readPart(long id, long offset) {
         SpoolFile file = openFiles.get(id);
         if (file == null || offset < 0 || offset > file.length()) {
             return new Response.Refused(ErrorCode.MALFORMED, "this node no longer has that backup");
@@ -154,7 +153,7 @@ public final class Backups implements AutoCloseable {
     private void closeWhenIdle(long id) {
         executor.schedule(
                 () -> {
-                    closeIdle();
+                    closeIdleFiles();
                     if (openFiles.containsKey(id)) {
                         closeWhenIdle(id);
                     }
@@ -163,7 +162,7 @@ public final class Backups implements AutoCloseable {
                 TimeUnit.NANOSECONDS);
     }
 
-    private void closeIdle() {
+    private void closeIdleFiles() {
         openFiles.values().removeIf(file -> file.closeIfIdle(maxIdleNanos));
     }
 

@@ -14,15 +14,15 @@ import java.util.OptionalLong;
 
 /**
  * Builds the initial state of a cluster that replaces a lost one. The state has no sessions and no
- * holds other than reservations, which are holds without a session. Its tokens exceed all that the
- * lost cluster issued, even after the surviving copy of its state was made.
+ * holds other than reservations, which are holds without a session. 
+ * 
+ * <p>The state is built from a <em>copy</em> of the lost cluster's state: a backup, or the disk of a surviving node. New tokens must exceed all that the lost cluster issued, including those issued after the copy was made, so their base is derived from the wall clock.
  */
 public final class FirstState {
     private static final long YEAR_2020_SECONDS = 1_577_836_800;
 
     /**
-     * The left shift that converts seconds to tokens. No log reaches 65,536 entries per second, at
-     * 4,096 positions each, so tokens never outrun the clock.
+     * The left shift that converts seconds to tokens. Each log entry spans 4,096 tokens, so the shift allows for 65,536 entries per second. No log reaches that rate, so tokens grow more slowly than {@link #tokensBefore}.
      */
     private static final int TOKEN_BITS_PER_SECOND = 28;
 
@@ -31,7 +31,7 @@ public final class FirstState {
             (1 << TOKEN_BITS_PER_SECOND) / LogPosition.MAX_BATCH;
 
     /** The minimum restore grace period, which equals the default session TTL of clients. */
-    private static final long MIN_GRACE_MILLIS = 10_000;
+    private static final long MIN_RESTORE_GRACE_MILLIS = 10_000;
 
     /** The highest allowed token base, which leaves half of the token range available. */
     public static final long MAX_BASE = Long.MAX_VALUE / 2;
@@ -39,12 +39,12 @@ public final class FirstState {
     private FirstState() {}
 
     /**
-     * Returns the base above which the new cluster's tokens and session ids start.
+     * Returns the epoch base: the number above which the new cluster's tokens and session ids start.
      *
      * @param copyTime when the copy was made
      * @param highestToken an upper bound on the tokens granted before the copy was made
-     * @param above a minimum given by the operator, or empty
-     * @throws BackupException if the clock is behind the copy and the operator gave no minimum
+     * @param above the minimum base that the operator gave with {@code --above}, or empty
+     * @throws BackupException if {@code now} is before {@code copyTime} and the operator gave no minimum
      */
     public static long epochBase(
             Instant copyTime, long highestToken, Instant now, OptionalLong above)
@@ -56,8 +56,10 @@ public final class FirstState {
                                     + " token that your storage has seen to --above")
                             .formatted(now, copyTime));
         }
+        // An upper bound, derived from the clock, on the tokens issued so far.
         long issued = tokensBefore(now);
-        // After an earlier --above, the copy's tokens are ahead of the clock and rise from there.
+        // If the lost cluster was itself restored with --above, its tokens may exceed that bound.
+        // So also add to the copy's highest token all that could have been issued since the copy.
         long sinceCopy = highestToken + Math.max(0, issued - tokensBefore(copyTime));
         return Math.max(Math.max(issued, sinceCopy), above.orElse(0));
     }
@@ -112,16 +114,20 @@ public final class FirstState {
     }
 
     /**
-     * Returns the default restore grace period, during which no session can be opened. Clients of
-     * the lost cluster may trust their holds for their TTL, or for the restore grace period
-     * configured for Redis keys. If the lost cluster was itself restored, its predecessor's clients
-     * may trust their holds until the lost cluster's restore grace period would have ended.
+     * Returns the default restore grace period, during which no session can be opened. It must last as long as earlier clients may trust their holds, so it is the longest of:
+     * 
+     * <ul>
+     * <li>the TTL of any session in the copy;
+     * <li>the restore grace period configured for Redis keys;
+     * <li>the remainder of the lost cluster's own restore grace period, if it was itself restored;
+     * <li>the default session TTL.
+     * </ul>
      */
     public static long graceMillis(Snapshot copy) {
-        long leftMillis = copy.graceEndMillis() - copy.clockMillis();
-        long keyMillis = copy.keyLimits().graceMillis();
+        long remainingGraceMillis = copy.graceEndMillis() - copy.clockMillis();
+        long redisGraceMillis = copy.keyLimits().graceMillis();
         return copy.sessions().stream()
                 .mapToLong(SessionRecord::ttlMillis)
-                .reduce(Math.max(MIN_GRACE_MILLIS, Math.max(leftMillis, keyMillis)), Math::max);
+                .reduce(Math.max(MIN_RESTORE_GRACE_MILLIS, Math.max(remainingGraceMillis, redisGraceMillis)), Math::max);
     }
 }

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Creates a cluster on a stopped node to replace a lost cluster. The node is the only voter; the
+ * Founds a new cluster on a stopped node to replace a lost cluster. The node is the only voter; the
  * other configured members are added when they start with empty data directories. The node cannot
  * start while this object is open.
  */
@@ -56,7 +56,7 @@ public final class Founder implements AutoCloseable {
                 OfflineDirectory.open(config.dataDir(), config.cluster(), config.nodeId()));
     }
 
-    /** Whether {@link #open} completed an interrupted call to {@link #found}. */
+    /** Whether an earlier call to {@link #found} was interrupted, and {@link #open} has finished its work. */
     public boolean wasInterrupted() {
         return directory.wasInterrupted();
     }
@@ -96,8 +96,8 @@ public final class Founder implements AutoCloseable {
     public Optional<Path> found(Snapshot copy, long epochBase, long graceMillis)
             throws NodeStartException {
         Member self = member(config.self());
-        long tokenLead = Math.max(0, epochBase - FirstState.tokensBefore(Instant.now()));
-        Founding founding = Founding.of(self, epochBase, graceMillis, tokenLead);
+        long tokensAheadOfClock = Math.max(0, epochBase - FirstState.tokensBefore(Instant.now()));
+        Founding founding = Founding.of(self, epochBase, graceMillis, tokensAheadOfClock);
         Snapshot initialState =
                 FirstState.of(
                         copy,
@@ -113,7 +113,7 @@ public final class Founder implements AutoCloseable {
     /**
      * Prepares a temporary node to issue higher tokens than any cluster has issued so far. A new
      * node gets the token base of a restored cluster, without a restore grace period. An existing
-     * node keeps its state, and its log skips ahead. Does nothing if the cluster has other members
+     * node keeps its state, and its log skips ahead to an index that yields such tokens. Does nothing if the cluster has other members
      * or the data is damaged; startup reports the damage.
      */
     public void raiseTokensToClock() throws NodeStartException {
@@ -135,25 +135,25 @@ public final class Founder implements AutoCloseable {
         }
     }
 
-    private Membership membership(String disk) {
+    private Membership membership(String diskId) {
         List<MembershipStep> addSteps = new ArrayList<>();
         for (ServerConfig.Member member : config.members()) {
             if (!member.id().equals(config.nodeId())) {
-                addSteps.add(new MembershipStep.Add(record(member, "", addSteps.size() + 1)));
+                addSteps.add(new MembershipStep.Add(memberRecord(member, "", addSteps.size() + 1)));
             }
         }
         return new Membership(
                         LogPosition.of(FirstFiles.INDEX, 0).value(),
                         0,
-                        List.of(record(config.self(), disk, 0)),
+                        List.of(memberRecord(config.self(), diskId, 0)),
                         List.of())
                 .withSteps(addSteps);
     }
 
-    private static MemberRecord record(ServerConfig.Member member, String disk, int incarnation) {
+    private static MemberRecord memberRecord(ServerConfig.Member member, String diskId, int incarnation) {
         return new MemberRecord(
                 member.id(),
-                disk,
+                diskId,
                 incarnation,
                 member.raft().toString(),
                 member.client().toString());

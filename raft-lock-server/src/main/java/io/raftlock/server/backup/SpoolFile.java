@@ -17,9 +17,9 @@ final class SpoolFile implements AutoCloseable {
     /**
      * Where spool files are created.
      *
-     * @param spareBytes the disk space that they must leave free
+     * @param minFreeBytes the disk space that they must leave free
      */
-    record Location(Path directory, long spareBytes) {}
+    record Location(Path directory, long minFreeBytes) {}
 
     interface Content {
         void writeTo(OutputStream out) throws IOException;
@@ -51,6 +51,7 @@ final class SpoolFile implements AutoCloseable {
                         StandardOpenOption.WRITE,
                         StandardOpenOption.DELETE_ON_CLOSE);
         try {
+            // The stream syncs the file in small pieces, and checks the free space before each.
             content.writeTo(new ForcedInPieces(channel, () -> requireFreeSpace(location)));
             return new SpoolFile(channel);
         } catch (IOException | RuntimeException failure) {
@@ -61,7 +62,7 @@ final class SpoolFile implements AutoCloseable {
 
     private static void requireFreeSpace(Location location) throws IOException {
         long freeBytes = Disks.freeBytes(location.directory());
-        if (freeBytes < location.spareBytes()) {
+        if (freeBytes < location.minFreeBytes()) {
             throw new IOException("only %d MiB are free".formatted(freeBytes >> 20));
         }
     }
@@ -84,7 +85,7 @@ final class SpoolFile implements AutoCloseable {
     }
 
     /** Closes the file and returns true if its last part has been read. */
-    boolean closeIfRead() {
+    boolean closeIfFullyRead() {
         if (wasReadToEnd) {
             close();
         }

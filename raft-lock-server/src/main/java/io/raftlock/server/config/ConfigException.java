@@ -19,8 +19,8 @@ public final class ConfigException extends RuntimeException {
         this(key, problem, key + ": " + problem, null);
     }
 
-    private ConfigException(String key, String problem, String line, @Nullable Throwable cause) {
-        super(line.replaceAll("\\s*\\R\\s*", " "), cause);
+    private ConfigException(String key, String problem, String message, @Nullable Throwable cause) {
+        super(message.replaceAll("\\s*\\R\\s*", " "), cause);
         this.key = key;
         this.problem = problem;
     }
@@ -36,7 +36,7 @@ public final class ConfigException extends RuntimeException {
     }
 
     /**
-     * Returns the same error with the file and line of the key. Line 0 means that the key is
+     * Returns the same error, prefixed with the file and line of the key. Line 0 means that the key is
      * absent.
      */
     public ConfigException in(Path file, int line) {
@@ -44,8 +44,8 @@ public final class ConfigException extends RuntimeException {
         return new ConfigException(key, problem, location + ": " + key + ": " + problem, this);
     }
 
-    /** Returns the same error with the environment variable of the key. */
-    ConfigException inVariable() {
+    /** Returns the same error, prefixed with the name of the key's environment variable. */
+    ConfigException withVariableName() {
         return new ConfigException(
                 key, problem, ConfigVariables.nameOf(key) + ": " + key + ": " + problem, this);
     }

@@ -75,7 +75,7 @@ public final class ConfigKey<T> {
      * in error messages.
      */
     ConfigKey<T> where(Predicate<T> isValid, String description) {
-        Consumer<T> bound =
+        Consumer<T> constraint =
                 value -> {
                     if (!isValid.test(value)) {
                         throw new ConfigException(
@@ -83,7 +83,7 @@ public final class ConfigKey<T> {
                     }
                 };
         return new ConfigKey<>(
-                name, parser, defaultValue, valueDescription, boundsCheck.andThen(bound));
+                name, parser, defaultValue, valueDescription, boundsCheck.andThen(constraint));
     }
 
     /** Returns the key of one list entry, such as {@code members[2].id}. */

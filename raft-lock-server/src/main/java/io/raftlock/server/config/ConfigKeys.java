@@ -35,9 +35,9 @@ public final class ConfigKeys {
     private static final int MAX_MIB = 1 << 20;
 
     /**
-     * The minimum value of {@code hold-format}, because a restore cannot write an older log format.
+     * The minimum value of {@code hold-format}, the setting that caps the log format during an upgrade. A restore cannot write an older format.
      */
-    private static final int OLDEST_HELD_FORMAT = 6;
+    private static final int MIN_HOLD_FORMAT = 6;
 
     // Identity and membership
     static final ConfigKey<String> NODE_ID =
@@ -58,12 +58,12 @@ public final class ConfigKeys {
                     ConfigKey.of("hold-format", ValueParsers::number, Formats.NEWEST)
                             .where(
                                     format ->
-                                            format >= OLDEST_HELD_FORMAT
+                                            format >= MIN_HOLD_FORMAT
                                                     && format <= Formats.NEWEST,
                                     "the log format of the previous release, from %d to %d"
-                                            .formatted(OLDEST_HELD_FORMAT, Formats.NEWEST)));
+                                            .formatted(MIN_HOLD_FORMAT, Formats.NEWEST)));
 
-    // Elections. With a longer timeout, the gateways would give up before a failover is complete.
+    // Elections. Above the maximum timeout, the gateways would give up during a failover.
     public static final ConfigKey<Duration> ELECTION_TIMEOUT =
             setting(duration("election-timeout", ofMillis(800), ofMillis(300), ofSeconds(3)));
 

@@ -46,7 +46,7 @@ public final class ConfigOptions {
         for (String key : ConfigVariables.KEYS) {
             // The application configures its own logging.
             if (!key.equals(RawConfig.MEMBERS) && !key.equals(ConfigKeys.LOG_LEVEL.name())) {
-                String text = value(key);
+                String text = readOption(key);
                 if (options.containsKey(key)) {
                     raw.set(key, text);
                 }
@@ -54,14 +54,15 @@ public final class ConfigOptions {
         }
         for (int index = 0; options.containsKey(ConfigKeys.MEMBER_ID.at(index).name()); index++) {
             raw.addMember(
-                    value(ConfigKeys.MEMBER_ID.at(index).name()),
-                    value(ConfigKeys.MEMBER_RAFT.at(index).name()),
-                    value(ConfigKeys.MEMBER_CLIENT.at(index).name()));
+                    readOption(ConfigKeys.MEMBER_ID.at(index).name()),
+                    readOption(ConfigKeys.MEMBER_RAFT.at(index).name()),
+                    readOption(ConfigKeys.MEMBER_CLIENT.at(index).name()));
         }
         return raw;
     }
 
-    private @Nullable String value(String key) {
+    /** Returns the option's value, and records its key as known. */
+    private @Nullable String readOption(String key) {
         knownKeys.add(key);
         return options.get(key);
     }

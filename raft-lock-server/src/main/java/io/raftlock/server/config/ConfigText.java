@@ -33,8 +33,8 @@ final class ConfigText {
         } catch (NoSuchFileException missing) {
             throw ConfigException.of(
                     file, "does not exist: give the path of a node's configuration", missing);
-        } catch (CharacterCodingException binary) {
-            throw ConfigException.of(file, "is not UTF-8 text, expected a YAML file", binary);
+        } catch (CharacterCodingException notText) {
+            throw ConfigException.of(file, "is not UTF-8 text, expected a YAML file", notText);
         } catch (IOException unreadable) {
             throw ConfigException.of(
                     file,
@@ -50,8 +50,8 @@ final class ConfigText {
     }
 
     private static Charset charsetOf(byte[] bytes) {
-        int firstTwo = bytes.length < 2 ? 0 : (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
-        return firstTwo == 0xFEFF || firstTwo == 0xFFFE
+        int firstTwoBytes = bytes.length < 2 ? 0 : (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
+        return firstTwoBytes == 0xFEFF || firstTwoBytes == 0xFFFE
                 ? StandardCharsets.UTF_16
                 : StandardCharsets.UTF_8;
     }

@@ -41,7 +41,7 @@ final class ConfigValues {
 
     NodeConfig node() {
         ServerConfig server = server();
-        // Checked but not kept: it is a setting of the process, not of the node.
+        // The log level is validated but not kept: it applies to the process, not to the node.
         get(ConfigKeys.LOG_LEVEL);
         Map<String, Object> settings = new HashMap<>();
         for (ConfigKey<?> key : ConfigKeys.settings()) {

@@ -13,8 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The keys that environment variables set, such as {@code session.min-ttl} by {@code
- * RAFT_LOCK_SESSION_MIN_TTL}. They take precedence over the file.
+ * The configuration from environment variables. For example, {@code RAFT_LOCK_SESSION_MIN_TTL} sets {@code session.min-ttl}. Variables take precedence over the file.
  */
 final class ConfigVariables {
     /** All keys, with dots between levels. A list counts as one key. */
@@ -33,7 +32,7 @@ final class ConfigVariables {
     private final Map<String, String> values = new LinkedHashMap<>();
     private final RawConfig fileConfig;
 
-    /** Reads the variables. The file is null if there is none. */
+    /** Reads the variables. Pass null for {@code file} if there is no configuration file. */
     ConfigVariables(UnaryOperator<@Nullable String> environment, @Nullable RawConfig file) {
         fileConfig = file == null ? new RawConfig() : file;
         for (String key : KEYS) {
@@ -43,7 +42,8 @@ final class ConfigVariables {
             }
         }
         if (file != null) {
-            // Operators export the admin secret for CLI commands, perhaps for another cluster.
+            // The admin secret's variable must not override a file: operators export it for CLI
+            // commands, perhaps for another cluster.
             values.remove(ConfigKeys.ADMIN_SECRET.name());
         }
     }
@@ -110,6 +110,7 @@ final class ConfigVariables {
     List<String> warnings(Set<String> names) {
         List<String> warnings = new ArrayList<>();
         for (String name : names.stream().sorted().toList()) {
+            // Similar names have the same first word after the prefix, as in RAFT_LOCK_SESSION_.
             List<String> similarNames =
                     KEYS.stream()
                             .filter(

@@ -43,7 +43,7 @@ final class ConfigYaml {
         }
         try {
             RawConfig config = parse(text);
-            requireValues(locations);
+            rejectExplicitNulls(locations);
             return config;
         } catch (ConfigException error) {
             throw locate(error);
@@ -51,8 +51,7 @@ final class ConfigYaml {
     }
 
     /**
-     * Returns a warning for each unquoted value whose beginning YAML parses as an alias, anchor or
-     * tag. The warning omits the value, which may be a secret.
+     * Returns a warning for each value that YAML misreads, because it is unquoted and starts like an alias, anchor or tag. The warning omits the value, which may be a secret.
      */
     List<String> misreadValues() {
         return locations.indicators().entrySet().stream()
@@ -75,7 +74,7 @@ final class ConfigYaml {
         return error.key().isEmpty() ? error : error.in(file, locations.lineOf(error.key()));
     }
 
-    private static void requireValues(KeyLocations locations) {
+    private static void rejectExplicitNulls(KeyLocations locations) {
         for (String key : locations.nulls()) {
             if (!key.endsWith("]")) {
                 throw new ConfigException(

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** Parses and formats durations as a whole number and a unit, such as {@code 500ms}. */
 public final class DurationText {
-    private static final Pattern FORM = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
+    private static final Pattern DURATION_PATTERN = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
     private DurationText() {}
 
@@ -16,7 +16,7 @@ public final class DurationText {
      * @throws IllegalArgumentException if the text is not a duration
      */
     public static Duration parse(String text) {
-        Matcher parts = FORM.matcher(text);
+        Matcher parts = DURATION_PATTERN.matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException(
                     "found \"%s\", expected a duration such as 500ms, 2s, 10m or 1h"

@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 public record HostPort(String host, int port) {
     private static final int MAX_PORT = 65_535;
     private static final int MAX_HOST_LENGTH = 253;
-    private static final String HOST = "(\\[[0-9A-Fa-f:.]+(?:%[\\w.-]+)?]|[\\w.-]+)";
-    private static final Pattern FORM = Pattern.compile(HOST + ":([0-9]+)");
-    private static final Pattern HOST_FORM = Pattern.compile(HOST);
+    private static final String HOST_REGEX = "(\\[[0-9A-Fa-f:.]+(?:%[\\w.-]+)?]|[\\w.-]+)";
+    private static final Pattern HOST_PORT_PATTERN = Pattern.compile(HOST_REGEX + ":([0-9]+)");
+    private static final Pattern HOST_PATTERN = Pattern.compile(HOST_REGEX);
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "[::]", "[0:0:0:0:0:0:0:0]");
 
     /**
@@ -36,7 +36,7 @@ public record HostPort(String host, int port) {
     /** Checks a host without a port, and returns it in lower case. */
     static String parseHost(String text) {
         String host = text.toLowerCase(Locale.ROOT);
-        if (!HOST_FORM.matcher(host).matches() || host.length() > MAX_HOST_LENGTH) {
+        if (!HOST_PATTERN.matcher(host).matches() || host.length() > MAX_HOST_LENGTH) {
             throw new IllegalArgumentException(
                     "found host \"%s\", expected a host name or an IP address".formatted(host));
         }
@@ -49,7 +49,7 @@ public record HostPort(String host, int port) {
      * @throws IllegalArgumentException if the text has another form or the port is out of range
      */
     public static HostPort parse(String text) {
-        Matcher parts = FORM.matcher(text);
+        Matcher parts = HOST_PORT_PATTERN.matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException(
                     "found \"%s\", expected host:port such as 127.0.0.1:7101".formatted(text));

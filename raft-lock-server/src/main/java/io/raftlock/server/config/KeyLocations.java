@@ -38,13 +38,13 @@ final class KeyLocations {
                 String key = keyOf(parser.getParsingContext().pathAsPointer().toString());
                 JsonLocation start = parser.currentTokenLocation();
                 locations.lines.putIfAbsent(key, start.getLineNr());
-                int at = yaml.offsetByCodePoints(0, (int) start.getCharOffset());
+                int offset = yaml.offsetByCodePoints(0, (int) start.getCharOffset());
                 // YAML also parses an empty value as null; record only explicit nulls.
-                if (token == JsonToken.VALUE_NULL && startsWith(NULL, yaml, at)) {
+                if (token == JsonToken.VALUE_NULL && startsWith(NULL, yaml, offset)) {
                     locations.nullKeys.add(key);
                 }
-                if (token.isScalarValue() && startsWith(INDICATOR, yaml, at)) {
-                    locations.indicators.put(key, yaml.charAt(at));
+                if (token.isScalarValue() && startsWith(INDICATOR, yaml, offset)) {
+                    locations.indicators.put(key, yaml.charAt(offset));
                 }
             }
         } catch (IOException syntaxError) {
@@ -53,13 +53,12 @@ final class KeyLocations {
         return locations;
     }
 
-    private static boolean startsWith(Pattern pattern, String yaml, int at) {
-        return pattern.matcher(yaml).region(at, yaml.length()).lookingAt();
+    private static boolean startsWith(Pattern pattern, String yaml, int offset) {
+        return pattern.matcher(yaml).region(offset, yaml.length()).lookingAt();
     }
 
     /**
-     * Maps each key whose value starts with a YAML indicator ({@code *}, {@code &} or {@code !}) to
-     * the indicator.
+     * Returns, by key, the YAML indicator ({@code *}, {@code &} or {@code !}) of each value that starts with one.
      */
     Map<String, Character> indicators() {
         return Collections.unmodifiableMap(indicators);
@@ -77,8 +76,8 @@ final class KeyLocations {
 
     /** Returns the line of the key, or else of its nearest ancestor, or else 0. */
     int lineOf(String key) {
-        for (String at = key; !at.isEmpty(); at = parentOf(at)) {
-            Integer line = lines.get(at);
+        for (String path = key; !path.isEmpty(); path = parentOf(path)) {
+            Integer line = lines.get(path);
             if (line != null) {
                 return line;
             }

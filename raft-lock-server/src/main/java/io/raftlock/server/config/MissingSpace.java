@@ -12,23 +12,23 @@ import java.util.stream.Stream;
  * misleading error on a later line.
  */
 record MissingSpace(int line, String key, String value) {
-    private static final String KEYS =
+    private static final String ANY_KEY_REGEX =
             ConfigKeys.names().stream()
                     .flatMap(name -> Stream.of(name.replace("[]", "").split("\\.", 0)))
                     .collect(Collectors.joining("|"));
 
-    private static final Pattern FORM =
-            Pattern.compile("(?:[\\p{Z}\\t-]*|[^#]*[{,]\\s*)(" + KEYS + "):([^\\s,}][^,}]*).*");
+    private static final Pattern KEY_WITHOUT_SPACE =
+            Pattern.compile("(?:[\\p{Z}\\t-]*|[^#]*[{,]\\s*)(" + ANY_KEY_REGEX + "):([^\\s,}][^,}]*).*");
 
     /** Finds the first missing space in a configuration that failed to parse. */
     static Optional<MissingSpace> in(String yaml) {
         List<String> lines = yaml.lines().toList();
-        for (int at = 0; at < lines.size(); at++) {
-            Matcher matcher = FORM.matcher(lines.get(at));
+        for (int index = 0; index < lines.size(); index++) {
+            Matcher matcher = KEY_WITHOUT_SPACE.matcher(lines.get(index));
             if (matcher.matches()) {
                 return Optional.of(
                         new MissingSpace(
-                                at + 1, matcher.group(1), ValueText.strip(matcher.group(2))));
+                                index + 1, matcher.group(1), ValueText.strip(matcher.group(2))));
             }
         }
         return Optional.empty();

@@ -6,10 +6,10 @@ import java.util.Optional;
 
 /**
  * The whole configuration of a node: a {@link ServerConfig}, and the settings that were added
- * later, since a public record cannot gain components without breaking applications.
+ * later. These are kept separately because a public record cannot gain components without breaking applications.
  */
 public final class NodeConfig {
-    private static final Duration DEFAULT_REDIS_GRACE = Duration.ofMinutes(10);
+    private static final Duration DEFAULT_REDIS_RESTORE_GRACE = Duration.ofMinutes(10);
 
     private final ServerConfig server;
 
@@ -75,11 +75,11 @@ public final class NodeConfig {
                 get(ConfigKeys.REDIS_ALLOW_NO_EXPIRY));
     }
 
-    /** Returns how long a restored cluster waits for the holders of Redis keys. */
+    /** Returns the restore grace period for Redis keys: how long a restored cluster waits for clients that may still hold keys of the lost cluster. */
     public Duration redisRestoreGrace() {
         return settings.containsKey(ConfigKeys.REDIS_MAX_TTL.name())
                 ? get(ConfigKeys.REDIS_MAX_TTL)
-                : DEFAULT_REDIS_GRACE;
+                : DEFAULT_REDIS_RESTORE_GRACE;
     }
 
     /** Returns where Redis clients reach this node; empty if it has no Redis port. */
@@ -97,14 +97,14 @@ public final class NodeConfig {
                 : bindAddress;
     }
 
-    /** Like {@link ServerConfig#needsProtection}, but also considers the Redis port. */
+    /** Whether the node needs TLS and authentication. Unlike {@link ServerConfig#needsProtection}, this also considers the Redis port. */
     public boolean needsProtection() {
         return server.needsProtection()
                 || (!server.insecure()
                         && redis().address().filter(address -> !address.isLoopback()).isPresent());
     }
 
-    /** Like {@link ServerConfig#exposure}, but also considers the Redis port. */
+    /** Describes how the node is exposed without TLS, if it is. Unlike {@link ServerConfig#exposure}, this also considers the Redis port. */
     public Optional<String> exposure() {
         return needsProtection() ? server.plaintextWarning() : Optional.empty();
     }
@@ -129,7 +129,7 @@ public final class NodeConfig {
     private boolean hasDefaultValue(ConfigKey<?> key) {
         // An explicit redis.max-ttl also sets the restore grace period, which must not be dropped.
         return key.name().equals(ConfigKeys.REDIS_MAX_TTL.name())
-                ? redisRestoreGrace().equals(DEFAULT_REDIS_GRACE)
+                ? redisRestoreGrace().equals(DEFAULT_REDIS_RESTORE_GRACE)
                 : get(key).equals(key.defaultValue());
     }
 }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param clientAddress where this node listens for clients
  * @param adminAddress where this node serves health and metrics over HTTP, if at all
  * @param apiAddress where this node serves the HTTP API and the console, if at all
- * @param apiHosts further names by which callers without TLS may address the API, in lower case
+ * @param apiHosts additional host names under which the API may be called without TLS, in lower case
  * @param adminSecret the secret with which operators can change the cluster or read a backup; users
  *     with the right to administer do not need it
  * @param tls the TLS settings for all ports, if any
@@ -207,7 +207,7 @@ public record ServerConfig(
         return memberOf(nodeId, members);
     }
 
-    /** Whether other machines can reach this node, and {@link #insecure} is not set. */
+    /** Whether this node needs TLS and authentication: other machines can reach it, and {@link #insecure} is not set. */
     public boolean needsProtection() {
         return !insecure
                 && Stream.of(
@@ -220,7 +220,7 @@ public record ServerConfig(
     }
 
     /**
-     * Describes what is not encrypted, as a sentence whose implied subject is the node. Empty if
+     * Describes how the node is exposed without TLS, as a phrase that follows the words "this node". Empty if
      * only the local machine can reach the node, or if the exposure is deliberate.
      */
     public Optional<String> exposure() {

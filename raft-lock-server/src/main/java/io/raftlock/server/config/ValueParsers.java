@@ -46,7 +46,7 @@ final class ValueParsers {
         return Path.of(text);
     }
 
-    /** Parses an address that must mean the same on all nodes. */
+    /** Parses an address that must mean the same on all nodes, and so cannot name a network interface. */
     static HostPort portableAddress(String text) {
         HostPort address = HostPort.parse(text);
         if (address.host().contains("%")) {

@@ -17,13 +17,12 @@ final class ValueText {
             Pattern.compile("\\$(\\{[^}]*}?|[A-Za-z_]\\w*)");
 
     private static final String BLANK = "[\\p{Z}\\p{C}]";
-    private static final Pattern BLANKS_AROUND = Pattern.compile("^" + BLANK + "+|" + BLANK + "+$");
+    private static final Pattern SURROUNDING_BLANKS = Pattern.compile("^" + BLANK + "+|" + BLANK + "+$");
 
     /**
-     * Typographic quotes, as word processors and web pages write them: for YAML they are part of
-     * the value.
+     * Matches text that starts or ends with a typographic quote, as pasted from a word processor or web page. YAML treats such quotes as part of the value.
      */
-    private static final Pattern TYPESET_QUOTE = Pattern.compile("^[“”„‟«»‘’‚‛].*|.*[“”„‟«»‘’‚‛]$");
+    private static final Pattern TYPOGRAPHIC_QUOTE = Pattern.compile("^[“”„‟«»‘’‚‛].*|.*[“”„‟«»‘’‚‛]$");
 
     private final UnaryOperator<@Nullable String> environment;
 
@@ -43,7 +42,7 @@ final class ValueText {
      *     ends with a typographic quote
      */
     String expand(String text) {
-        if (TYPESET_QUOTE.matcher(strip(text)).matches()) {
+        if (TYPOGRAPHIC_QUOTE.matcher(strip(text)).matches()) {
             throw new IllegalArgumentException(
                     "found %s, expected straight double quotes (\") or none"
                             .formatted(strip(text)));
@@ -76,6 +75,6 @@ final class ValueText {
 
     /** Returns the text without blanks around it, including invisible characters. */
     static String strip(String text) {
-        return BLANKS_AROUND.matcher(text).replaceAll("");
+        return SURROUNDING_BLANKS.matcher(text).replaceAll("");
     }
 }

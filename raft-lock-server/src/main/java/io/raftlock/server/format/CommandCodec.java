@@ -14,9 +14,13 @@ import java.io.IOException;
 
 /**
  * Encodes and decodes commands. A command is written as the components of its {@link
- * Command.Kind#body()}, so a new kind needs no code here. The exceptions are acquires, older kinds
- * that omit components added to their record later, and releases and key transactions, which are
- * too frequent for reflection.
+ * Command.Kind#body()}, so a new kind needs no code here. The exceptions are:
+ * 
+ * <ul>
+ * <li>acquires, whose options {@link OptionsCodec} encodes;
+ * <li>older kinds, which write only the first components of a record that has since grown;
+ * <li>releases and key transactions, which are too frequent for reflection.
+ * </ul>
  */
 final class CommandCodec {
     private CommandCodec() {}
@@ -70,6 +74,7 @@ final class CommandCodec {
         return body instanceof Request.Numbered request ? Command.of(request) : (Command) body;
     }
 
+    /** Writes the user who sent a command and the reason given, followed by the command itself. */
     private static void writeAttributed(FieldWriter out, Command.Attributed attributed)
             throws IOException {
         DISK.writeFirst(out, attributed, 2);
@@ -96,7 +101,7 @@ final class CommandCodec {
 
     private static void writeAcquire(FieldWriter out, Request.Acquire acquire) throws IOException {
         LockRequest lock = acquire.lock();
-        writeNumbered(out, acquire);
+        writeSessionHeader(out, acquire);
         out.writeName(lock.name());
         out.writeLong(lock.owner());
         out.writeBoolean(acquire.queue());
@@ -125,7 +130,7 @@ final class CommandCodec {
     }
 
     private static void writeRelease(FieldWriter out, Request.Release release) throws IOException {
-        writeNumbered(out, release);
+        writeSessionHeader(out, release);
         out.writeName(release.name());
         out.writeLong(release.owner());
         out.writeLong(release.token());
@@ -141,6 +146,7 @@ final class CommandCodec {
                 in.readLong());
     }
 
+    /** Writes a take-up, which acquires a detached lock: the token and secret of the detached hold, followed by an acquire that does not queue. */
     static void writeTakeUp(FieldWriter out, Request.TakeUp takeUp) throws IOException {
         out.writeLong(takeUp.token());
         out.writeLong(takeUp.secret());
@@ -160,7 +166,8 @@ final class CommandCodec {
         long secret = in.readLong();
         Request.Acquire acquire = readAcquire(in, OptionsCodec.read(in));
         if (Command.of(acquire).kind() == Command.Kind.ACQUIRE_ABOVE_DECLARED) {
-            // Older nodes cannot read this mode, and all nodes must decode an entry alike.
+            // Older nodes reject a mode with more permits than its declared limit, and all nodes
+            // must decode an entry alike.
             throw new UnreadableException("a take-up of more permits than are declared");
         }
         return new Request.TakeUp(
@@ -173,7 +180,7 @@ final class CommandCodec {
     }
 
     /** Writes the fields that all numbered requests have in common. */
-    static void writeNumbered(FieldWriter out, Request.Numbered request) throws IOException {
+    static void writeSessionHeader(FieldWriter out, Request.Numbered request) throws IOException {
         out.writeLong(request.session().value());
         out.writeLong(request.number());
         out.writeLong(request.answeredUpTo());

@@ -69,7 +69,7 @@ public final class EntryCodec {
         return ByteBuffer.wrap(bytes).putShort(Byte.BYTES, (short) length).array();
     }
 
-    /** Returns an entry made of encoded commands. */
+    /** Joins encoded commands into an entry, stamped with the cluster time {@code stampMillis}. */
     public static byte[] join(int format, long stampMillis, List<byte[]> commands) {
         Invariant.check(stampMillis >= 0, "a stamp is not negative");
         Invariant.check(commands.size() <= LogPosition.MAX_BATCH, "an entry's batch is bounded");
@@ -138,7 +138,8 @@ public final class EntryCodec {
             FieldReader in = new FieldReader(body);
             Command command = CommandCodec.read(code, in);
             in.checkEnd();
-            // Nodes that know only the entry's format cannot read this command, and all must agree.
+            // A command that needs a newer format than its entry declares is unreadable on older
+            // nodes, so every node must treat it as malformed.
             return command.requiredFormat() > limits.entryFormat()
                     ? new Command.Malformed()
                     : checkFormat(command, limits.newestFormat());

@@ -22,7 +22,7 @@ final class FieldWriter {
      */
     static final int MAX_TEXT_BYTES = 4_096;
 
-    /** Null if the bytes stay in the buffer, which then grows. */
+    /** The destination, or null for an in-memory writer, whose buffer grows as needed. */
     private final @Nullable OutputStream out;
 
     private final CRC32C crc = new CRC32C();

@@ -3,7 +3,7 @@ package io.raftlock.server.format;
 import io.raftlock.server.lock.Snapshot;
 
 /**
- * Formats of log entries and snapshots. Members of different versions read one log, so a format is
+ * Formats of log entries and snapshots. Members that run different versions read the same log, so a format is
  * written only when all members can read it.
  */
 public final class Formats {

@@ -24,38 +24,38 @@ import java.util.Map;
  * Encodes and decodes the locks of one snapshot. An instance makes a single pass over them, in
  * order.
  *
- * <p>A lock set's claim appears in the record of each of its locks. Since format 6, only the first
- * record contains it in full. In every format it is decoded into a single object, so that its names
- * are not duplicated in memory for each lock.
+ * <p>A {@link Claim} is an acquire that holds or waits for a lock. The claim of a lock set appears in the record of each lock in the set. Since format 6, only the first of these records contains the full claim. In every format the claim is decoded into a single object, so that the set's names are not duplicated in memory for each lock.
+ * 
+ * <p>A {@link Handover} is the extra state of a reservation (a hold without a session), or of a hold that has replaced a reservation.
  */
 final class LockRecordCodec {
     /** Written instead of a claim's options to refer to a set in an earlier record. */
-    private static final int KNOWN_SET = 0xFF;
+    private static final int SET_BACK_REFERENCE = 0xFF;
 
     private static final int NO_HANDOVER = 0;
     private static final int HANDOVER = 1;
     private static final int HANDOVER_WITH_RESERVATION = 2;
     private static final int HANDOVER_WITH_VALUE = 3;
 
-    private record Key(SessionId session, long number) implements Comparable<Key> {
+    private record ClaimId(SessionId session, long number) implements Comparable<ClaimId> {
         @Override
-        public int compareTo(Key other) {
+        public int compareTo(ClaimId other) {
             int bySession = session.compareTo(other.session);
             return bySession == 0 ? Long.compare(number, other.number) : bySession;
         }
     }
 
-    /** A set, and the number of records still to come that contain it. */
+    /** The claim of a lock set, and the number of later records in which the claim appears. */
     private record PendingSet(Claim claim, int recordsLeft) {}
 
     private final int format;
-    private final Map<Key, PendingSet> pendingSets = new HashMap<>();
+    private final Map<ClaimId, PendingSet> pendingSets = new HashMap<>();
 
     LockRecordCodec(int format) {
         this.format = format;
     }
 
-    private boolean isAtLeast(int minFormat) {
+    private boolean isFormatAtLeast(int minFormat) {
         return format >= minFormat;
     }
 
@@ -63,10 +63,10 @@ final class LockRecordCodec {
      * Counts an occurrence of a lock set, and returns the claim from its first record; null if no
      * earlier record contains the set.
      */
-    private @Nullable Claim takeKnown(Key key) {
-        PendingSet known = pendingSets.remove(key);
+    private @Nullable Claim takeKnown(ClaimId claimId) {
+        PendingSet known = pendingSets.remove(claimId);
         if (known != null && known.recordsLeft() > 1) {
-            pendingSets.put(key, new PendingSet(known.claim(), known.recordsLeft() - 1));
+            pendingSets.put(claimId, new PendingSet(known.claim(), known.recordsLeft() - 1));
         }
         return known == null ? null : known.claim();
     }
@@ -79,10 +79,10 @@ final class LockRecordCodec {
         if (!claim.lock().isSet()) {
             return null;
         }
-        Key key = new Key(claim.session(), claim.number());
-        Claim known = takeKnown(key);
+        ClaimId claimId = new ClaimId(claim.session(), claim.number());
+        Claim known = takeKnown(claimId);
         if (known == null) {
-            pendingSets.put(key, new PendingSet(claim, claim.lock().terms().others().size()));
+            pendingSets.put(claimId, new PendingSet(claim, claim.lock().terms().others().size()));
         }
         return known;
     }
@@ -91,7 +91,7 @@ final class LockRecordCodec {
 
     void write(FieldWriter out, LockRecord lock) throws IOException {
         out.writeName(lock.name());
-        if (isAtLeast(Snapshot.KINDS_FORMAT)) {
+        if (isFormatAtLeast(Snapshot.KINDS_FORMAT)) {
             out.writeInt(lock.holds().size());
         } else {
             Invariant.check(lock.holds().size() == 1, "shared holds come with later formats");
@@ -103,7 +103,7 @@ final class LockRecordCodec {
         for (Claim waiter : lock.waiters()) {
             writeClaim(out, lock.name(), waiter);
         }
-        if (isAtLeast(Snapshot.LIFETIMES_FORMAT) && lock.mode().kind() == LockMode.Kind.SEMAPHORE) {
+        if (isFormatAtLeast(Snapshot.LIFETIMES_FORMAT) && lock.mode().kind() == LockMode.Kind.SEMAPHORE) {
             out.writeInt(lock.inheritedLimit());
         }
     }
@@ -111,7 +111,7 @@ final class LockRecordCodec {
     private void writeHold(FieldWriter out, LockName lock, Grant hold) throws IOException {
         writeClaim(out, lock, hold.claim());
         out.writeLong(hold.token());
-        if (isAtLeast(Snapshot.KINDS_FORMAT)) {
+        if (isFormatAtLeast(Snapshot.KINDS_FORMAT)) {
             out.writeLong(hold.sinceMillis());
         } else {
             Invariant.check(hold.sinceMillis() == 0, "times of grants come with later formats");
@@ -121,7 +121,7 @@ final class LockRecordCodec {
             out.writeLong(hold.spare().first());
             out.writeInt(hold.spare().count());
         }
-        if (isAtLeast(Snapshot.LIFETIMES_FORMAT)) {
+        if (isFormatAtLeast(Snapshot.LIFETIMES_FORMAT)) {
             writeHandover(out, lock, hold.handover());
         } else {
             Invariant.check(hold.handover() == null, "handovers come with later formats");
@@ -140,12 +140,12 @@ final class LockRecordCodec {
             out.writeValue(handover.value());
             return;
         }
-        Grant takenUp = handover.takenUp();
-        out.writeByte(takenUp == null ? HANDOVER : HANDOVER_WITH_RESERVATION);
+        Grant replacedReservation = handover.takenUp();
+        out.writeByte(replacedReservation == null ? HANDOVER : HANDOVER_WITH_RESERVATION);
         out.writeText(handover.client());
         out.writeLong(handover.minEndMillis());
-        if (takenUp != null) {
-            writeHold(out, lock, takenUp);
+        if (replacedReservation != null) {
+            writeHold(out, lock, replacedReservation);
         }
     }
 
@@ -153,12 +153,12 @@ final class LockRecordCodec {
         LockRequest request = claim.lock();
         Invariant.check(request.names().contains(lock), "a claim is for its lock");
         Invariant.check(
-                isAtLeast(Snapshot.RECALLS_FORMAT) || !request.terms().hasCaching(),
+                isFormatAtLeast(Snapshot.RECALLS_FORMAT) || !request.terms().hasCaching(),
                 "cached locks come with later formats");
-        boolean isKnown = isAtLeast(Snapshot.LIFETIMES_FORMAT) && takeKnown(claim) != null;
-        if (isKnown) {
-            out.writeByte(KNOWN_SET);
-        } else if (isAtLeast(Snapshot.KINDS_FORMAT)) {
+        boolean isAlreadyWritten = isFormatAtLeast(Snapshot.LIFETIMES_FORMAT) && takeKnown(claim) != null;
+        if (isAlreadyWritten) {
+            out.writeByte(SET_BACK_REFERENCE);
+        } else if (isFormatAtLeast(Snapshot.KINDS_FORMAT)) {
             OptionsCodec.write(out, request, claim.extras());
             if (request.isSet()) {
                 out.writeName(request.name());
@@ -171,7 +171,7 @@ final class LockRecordCodec {
         }
         out.writeLong(claim.session().value());
         out.writeLong(claim.number());
-        if (!isKnown) {
+        if (!isAlreadyWritten) {
             out.writeLong(request.owner());
             out.writeLong(request.maxHoldMillis());
             out.writeText(request.metadata());
@@ -184,7 +184,7 @@ final class LockRecordCodec {
         LockName name = in.readName();
         List<Grant> holds =
                 SnapshotCodec.readList(
-                        isAtLeast(Snapshot.KINDS_FORMAT) ? in.readCount() : 1,
+                        isFormatAtLeast(Snapshot.KINDS_FORMAT) ? in.readCount() : 1,
                         () -> readHold(in, name, false));
         List<Claim> waiters = SnapshotCodec.readList(in.readCount(), () -> readClaim(in, name));
         if (holds.isEmpty() && waiters.isEmpty()) {
@@ -198,31 +198,31 @@ final class LockRecordCodec {
                         .findFirst()
                         .orElseThrow(() -> new UnreadableException("a claim for another lock"));
         boolean hasLimit =
-                isAtLeast(Snapshot.LIFETIMES_FORMAT)
+                isFormatAtLeast(Snapshot.LIFETIMES_FORMAT)
                         && firstRequest.mode().kind() == LockMode.Kind.SEMAPHORE;
         return new LockRecord(sharedName, holds, waiters, hasLimit ? in.readCount() : 0);
     }
 
-    private Grant readHold(FieldReader in, LockName lock, boolean isTakenUp) throws IOException {
+    private Grant readHold(FieldReader in, LockName lock, boolean isReplacedReservation) throws IOException {
         Claim claim = readClaim(in, lock);
         return new Grant(
                 claim,
                 in.readLong(),
-                isAtLeast(Snapshot.KINDS_FORMAT) ? in.readLong() : 0,
+                isFormatAtLeast(Snapshot.KINDS_FORMAT) ? in.readLong() : 0,
                 in.readLong(),
                 claim.lock().terms().isCached()
                         ? new SpareTokens(in.readLong(), in.readCount())
                         : SpareTokens.NONE,
-                isAtLeast(Snapshot.LIFETIMES_FORMAT) ? readHandover(in, lock, isTakenUp) : null);
+                isFormatAtLeast(Snapshot.LIFETIMES_FORMAT) ? readHandover(in, lock, isReplacedReservation) : null);
     }
 
-    private @Nullable Handover readHandover(FieldReader in, LockName lock, boolean isTakenUp)
+    private @Nullable Handover readHandover(FieldReader in, LockName lock, boolean isReplacedReservation)
             throws IOException {
         int kind = in.readByte();
-        if (kind == HANDOVER_WITH_VALUE && !isTakenUp) {
+        if (kind == HANDOVER_WITH_VALUE && !isReplacedReservation) {
             return Handover.ofKey(in.readSharedText(), in.readValue());
         }
-        if (kind > (isTakenUp ? HANDOVER : HANDOVER_WITH_RESERVATION)) {
+        if (kind > (isReplacedReservation ? HANDOVER : HANDOVER_WITH_RESERVATION)) {
             throw new UnreadableException("unknown kind of handover " + kind);
         }
         return kind == NO_HANDOVER
@@ -234,9 +234,9 @@ final class LockRecordCodec {
     }
 
     private Claim readClaim(FieldReader in, LockName lock) throws IOException {
-        int flags = isAtLeast(Snapshot.KINDS_FORMAT) ? in.readByte() : 0;
-        if (flags == KNOWN_SET && isAtLeast(Snapshot.LIFETIMES_FORMAT)) {
-            Claim known = takeKnown(new Key(in.readSession(), in.readLong()));
+        int flags = isFormatAtLeast(Snapshot.KINDS_FORMAT) ? in.readByte() : 0;
+        if (flags == SET_BACK_REFERENCE && isFormatAtLeast(Snapshot.LIFETIMES_FORMAT)) {
+            Claim known = takeKnown(new ClaimId(in.readSession(), in.readLong()));
             if (known == null) {
                 throw new UnreadableException("a set that no earlier lock has");
             }

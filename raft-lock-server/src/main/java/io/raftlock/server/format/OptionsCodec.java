@@ -74,7 +74,7 @@ final class OptionsCodec {
         }
     }
 
-    /** Reads options, rejecting those that were added with cached locks or later. */
+    /** Reads options, rejecting the caching options and the extra terms, which were added later. */
     static Options read(FieldReader in) throws IOException {
         return read(in, in.readByte(), FLAGS_BEFORE_CACHING);
     }
@@ -105,7 +105,7 @@ final class OptionsCodec {
 
     private static ExtraTerms readExtras(FieldReader in) throws IOException {
         ExtraTerms extras = ExtraTerms.NONE;
-        for (int left = in.readByte(); left > 0; left--) {
+        for (int remaining = in.readByte(); remaining > 0; remaining--) {
             ExtraTerm term = ExtraTerm.find(in.readByte());
             if (term == null) {
                 throw new UnreadableException("unknown term of an acquire");
@@ -113,7 +113,7 @@ final class OptionsCodec {
             extras = extras.with(term, in.readLong());
         }
         if (extras.isEmpty()) {
-            // Nodes that predate extras cannot read this, and all nodes must decode alike.
+            // Older nodes reject the EXTRAS flag even with no terms, and all nodes must agree.
             throw new UnreadableException("an acquire announces extras and has none");
         }
         return extras;
@@ -121,7 +121,7 @@ final class OptionsCodec {
 
     private static List<Long> readNumbers(FieldReader in) throws IOException {
         List<Long> numbers = new ArrayList<>();
-        for (int left = in.readShort(); left > 0; left--) {
+        for (int remaining = in.readShort(); remaining > 0; remaining--) {
             numbers.add(in.readLong());
         }
         return numbers;

@@ -34,7 +34,7 @@ final class OutcomeCodec {
         if (outcome instanceof Outcome.Refused refused
                 && refused.code() != ErrorCode.DEADLOCK
                 && !refused.detail().isEmpty()) {
-            // No format check is needed: such refusals are never stored before format 6.
+            // No format check is needed: these refusals are stored only from format 6 on.
             out.writeByte(REFUSED_WITH_DETAIL);
             out.writeShort(refused.code().code());
             out.writeText(refused.detail());

@@ -34,8 +34,8 @@ public final class SnapshotCodec {
 
     private static final int BUFFER_BYTES = 64 * 1024;
 
-    /** The largest initial capacity of a list: a damaged count must not reserve memory. */
-    private static final int MAX_CAPACITY = 1_024;
+    /** The largest initial capacity of a list, so that a corrupt count cannot cause a huge allocation. */
+    private static final int MAX_INITIAL_CAPACITY = 1_024;
 
     private SnapshotCodec() {}
 
@@ -60,7 +60,7 @@ public final class SnapshotCodec {
                     !snapshot.membership().isKnown() && snapshot.graceEndMillis() == 0,
                     "the membership and the grace period come with later formats");
         }
-        writeSessionless(out, snapshot);
+        writeSessionlessState(out, snapshot);
         for (SessionRecord session : snapshot.sessions()) {
             writeSession(out, snapshot.format(), session);
         }
@@ -69,8 +69,8 @@ public final class SnapshotCodec {
             locks.write(out, lock);
         }
         StoredCodec.write(out, snapshot.format(), snapshot.deferred());
-        if (hasKeys(snapshot.format())) {
-            DISK.writeFirst(out, snapshot.keyLimits(), keyLimitFields(snapshot.format()));
+        if (hasRedisKeys(snapshot.format())) {
+            DISK.writeFirst(out, snapshot.keyLimits(), keyLimitsComponentCount(snapshot.format()));
         }
         out.writeChecksum();
         out.flush();
@@ -137,7 +137,7 @@ public final class SnapshotCodec {
                 hasLockKindsAndUsers(format)
                         ? readList(in.readCount(), () -> DISK.read(in, User.class))
                         : List.of(),
-                hasRecalls(format)
+                hasRecallsAndQuotas(format)
                         ? readList(in.readCount(), () -> DISK.read(in, Quota.class))
                         : List.of(),
                 hasLockKindsAndUsers(format)
@@ -149,21 +149,22 @@ public final class SnapshotCodec {
                 readList(sessionCount, () -> readSession(in, format), keepRecords),
                 readList(lockCount, () -> locks.read(in), keepRecords),
                 StoredCodec.readDeferred(in, format),
-                hasKeys(format)
-                        ? DISK.readFirst(in, KeyLimits.class, keyLimitFields(format))
+                hasRedisKeys(format)
+                        ? DISK.readFirst(in, KeyLimits.class, keyLimitsComponentCount(format))
                         : KeyLimits.NONE);
     }
 
-    private static void writeSessionless(FieldWriter out, Snapshot snapshot) throws IOException {
+    /** Writes the users, quotas, resized semaphores and latches. */
+    private static void writeSessionlessState(FieldWriter out, Snapshot snapshot) throws IOException {
         Invariant.check(
-                hasRecalls(snapshot.format()) || snapshot.quotas().isEmpty(),
+                hasRecallsAndQuotas(snapshot.format()) || snapshot.quotas().isEmpty(),
                 "quotas come with later formats");
         if (hasLockKindsAndUsers(snapshot.format())) {
             out.writeInt(snapshot.users().size());
             for (User user : snapshot.users()) {
                 DISK.write(out, user);
             }
-            if (hasRecalls(snapshot.format())) {
+            if (hasRecallsAndQuotas(snapshot.format())) {
                 out.writeInt(snapshot.quotas().size());
                 for (Quota quota : snapshot.quotas()) {
                     DISK.write(out, quota);
@@ -198,7 +199,7 @@ public final class SnapshotCodec {
             Invariant.check(session.user() == User.ANYONE.id(), "users come with later formats");
         }
         out.writeLong(session.lastCommand());
-        if (hasCheckpoints(format)) {
+        if (hasTtlCheckpoints(format)) {
             out.writeLong(session.deadlineMillis());
         } else {
             Invariant.check(
@@ -210,7 +211,7 @@ public final class SnapshotCodec {
             out.writeLong(answer.number());
             OutcomeCodec.write(out, answer.outcome());
         }
-        if (hasRecalls(format)) {
+        if (hasRecallsAndQuotas(format)) {
             out.writeInt(session.recalls().size());
             for (Recall recall : session.recalls()) {
                 DISK.write(out, recall);
@@ -220,15 +221,15 @@ public final class SnapshotCodec {
         }
     }
 
-    private static int keyLimitFields(int format) {
+    private static int keyLimitsComponentCount(int format) {
         return format >= Snapshot.NESTING_FORMAT ? 4 : 2;
     }
 
-    private static boolean hasKeys(int format) {
+    private static boolean hasRedisKeys(int format) {
         return format >= Snapshot.LIFETIMES_FORMAT;
     }
 
-    private static boolean hasRecalls(int format) {
+    private static boolean hasRecallsAndQuotas(int format) {
         return format >= Snapshot.RECALLS_FORMAT;
     }
 
@@ -236,7 +237,7 @@ public final class SnapshotCodec {
         return format >= Snapshot.MEMBERSHIP_FORMAT;
     }
 
-    private static boolean hasCheckpoints(int format) {
+    private static boolean hasTtlCheckpoints(int format) {
         return format >= Command.Kind.CHECKPOINT_TTL.format();
     }
 
@@ -248,10 +249,10 @@ public final class SnapshotCodec {
                 DISK.read(in, ClientMetadata.class),
                 hasLockKindsAndUsers(format) ? in.readLong() : User.ANYONE.id(),
                 in.readLong(),
-                hasCheckpoints(format) ? in.readLong() : 0,
+                hasTtlCheckpoints(format) ? in.readLong() : 0,
                 in.readLong(),
                 readList(in.readCount(), () -> readAnswer(in)),
-                hasRecalls(format)
+                hasRecallsAndQuotas(format)
                         ? readList(in.readCount(), () -> DISK.read(in, Recall.class))
                         : List.of());
     }
@@ -274,7 +275,7 @@ public final class SnapshotCodec {
 
     private static <T> List<T> readList(int count, ElementReader<T> reader, boolean keepRecords)
             throws IOException {
-        List<T> values = new ArrayList<>(keepRecords ? Math.min(count, MAX_CAPACITY) : 0);
+        List<T> values = new ArrayList<>(keepRecords ? Math.min(count, MAX_INITIAL_CAPACITY) : 0);
         for (int at = 0; at < count; at++) {
             T value = reader.next();
             if (keepRecords) {

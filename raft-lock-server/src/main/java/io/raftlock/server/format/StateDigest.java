@@ -12,7 +12,7 @@ import java.util.HexFormat;
 
 /** A digest of the state: nodes with equal states have equal digests. */
 public final class StateDigest {
-    private static final int BYTES = 8;
+    private static final int DIGEST_BYTES = 8;
 
     private StateDigest() {}
 
@@ -25,7 +25,7 @@ public final class StateDigest {
         } catch (IOException impossible) {
             throw new UncheckedIOException("writing to nowhere", impossible);
         }
-        return HexFormat.of().formatHex(sha256.digest(), 0, BYTES);
+        return HexFormat.of().formatHex(sha256.digest(), 0, DIGEST_BYTES);
     }
 
     private static MessageDigest sha256() {

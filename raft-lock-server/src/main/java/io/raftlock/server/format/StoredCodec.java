@@ -10,7 +10,7 @@ import io.raftlock.server.lock.Snapshot;
 
 import java.io.IOException;
 
-/** Encodes and decodes the latches, resized semaphores and deferred work in snapshots. */
+/** Encodes and decodes the latches, resized semaphores and {@linkplain Deferred deferred work} in snapshots. */
 final class StoredCodec {
     private StoredCodec() {}
 
@@ -60,6 +60,7 @@ final class StoredCodec {
         }
     }
 
+    /** Writes the work that is carried over to later entries: the locks that still have waiters to admit, the state of lock sets that other acquires have bypassed, and the progress of the review of free locks that waiting sets block. */
     static void write(FieldWriter out, int format, Deferred deferred) throws IOException {
         if (!hasLifetimes(format)) {
             Invariant.check(
@@ -71,13 +72,13 @@ final class StoredCodec {
             out.writeName(name);
         }
         out.writeInt(deferred.passes().size());
-        for (SetPass pass : deferred.passes()) {
-            out.writeLong(pass.session().value());
-            out.writeLong(pass.number());
-            out.writeLong(pass.roundToken());
-            out.writeLong(pass.passedLocks());
-            out.writeLong(pass.pauseMillis());
-            out.writeLong(pass.lastPassMillis());
+        for (SetPass bypassState : deferred.passes()) {
+            out.writeLong(bypassState.session().value());
+            out.writeLong(bypassState.number());
+            out.writeLong(bypassState.roundToken());
+            out.writeLong(bypassState.passedLocks());
+            out.writeLong(bypassState.pauseMillis());
+            out.writeLong(bypassState.lastPassMillis());
         }
         out.writeLong(deferred.reviewMillis());
         out.writeText(deferred.reviewedUpTo());
@@ -87,13 +88,13 @@ final class StoredCodec {
         return hasLifetimes(format)
                 ? new Deferred(
                         SnapshotCodec.readList(in.readCount(), in::readName),
-                        SnapshotCodec.readList(in.readCount(), () -> readPass(in)),
+                        SnapshotCodec.readList(in.readCount(), () -> readBypassState(in)),
                         in.readLong(),
                         in.readText())
                 : Deferred.NONE;
     }
 
-    private static SetPass readPass(FieldReader in) throws IOException {
+    private static SetPass readBypassState(FieldReader in) throws IOException {
         return new SetPass(
                 in.readSession(),
                 in.readLong(),

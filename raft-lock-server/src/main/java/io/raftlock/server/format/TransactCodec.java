@@ -22,7 +22,7 @@ final class TransactCodec {
 
     static void write(FieldWriter out, Request.Transact request) throws IOException {
         KeyTransaction transaction = request.transaction();
-        CommandCodec.writeNumbered(out, request);
+        CommandCodec.writeSessionHeader(out, request);
         DISK.writeList(out, transaction.keys(), FieldWriter::writeName);
         DISK.writeList(out, transaction.tests(), TransactCodec::writeTest);
         DISK.writeList(out, transaction.steps(), TransactCodec::writeStep);

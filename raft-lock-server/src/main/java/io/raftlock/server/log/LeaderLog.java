@@ -11,16 +11,14 @@ public interface LeaderLog {
 
     /**
      * Proposes a command, to be appended in the given term or not at all. Returns at once. The
-     * verdict is delivered exactly once, on the apply thread or a thread of the engine, which must
-     * not be blocked.
+     * verdict is delivered exactly once, on the apply thread or a thread of the Raft engine, so the callback must not block.
      */
     void propose(long term, Command command, Consumer<Verdict> verdict);
 
     /**
      * Asks a majority to confirm that this node is still the leader, using messages sent after this
      * call. Returns at once; the callback runs exactly once, within seconds, on an engine thread.
-     * True means that no other node had been leader in a later term at the time of the call, and
-     * that everything committed by then has been applied here.
+     * If it receives true, no later term had a leader at the time of the call, and this node has applied everything committed by then.
      */
     void confirmLeadership(Consumer<Boolean> callback);
 
@@ -31,8 +29,7 @@ public interface LeaderLog {
     int formatOfAll();
 
     /**
-     * Like {@link #formatOfAll}, but capped at the lowest {@code hold-format} setting of any
-     * member. The leader raises the format this far without a {@code finalize-upgrade}.
+     * Returns the newest format that no member holds back: {@link #formatOfAll}, capped at the lowest {@code hold-format} setting of any member. The leader raises the format this far automatically; going further takes the {@code finalize-upgrade} command.
      */
     default int unheldFormatOfAll() {
         return formatOfAll();

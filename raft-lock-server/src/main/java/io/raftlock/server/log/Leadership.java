@@ -9,7 +9,7 @@ package io.raftlock.server.log;
  * @param leaderId the leader's member id, or empty if unknown
  */
 public record Leadership(String role, long term, boolean leading, String leaderId) {
-    /** Whether the node with this id is the leader, or knows of another leader. */
+    /** Whether this node, whose id is {@code ownId}, is the leader or knows of another leader. */
     public boolean isServing(String ownId) {
         return leading || !(leaderId.isEmpty() || leaderId.equals(ownId));
     }

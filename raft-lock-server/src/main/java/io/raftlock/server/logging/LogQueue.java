@@ -10,8 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * Writes log lines on a thread of its own, and drops and counts those that the output cannot take.
- * Logback's asynchronous appender does not count dropped lines, and an embedded node has no
+ * Writes log lines on a thread of its own. If the output cannot keep up, lines are dropped and counted. Logback's asynchronous appender is not used because it does not count dropped lines, and an embedded node has no
  * Logback. For use by any thread.
  */
 public final class LogQueue {
@@ -31,7 +30,7 @@ public final class LogQueue {
                     IDLE_SECONDS,
                     TimeUnit.SECONDS,
                     new LinkedBlockingQueue<>(),
-                    LogQueue::daemon);
+                    LogQueue::newWriterThread);
     private final AtomicLong droppedLines = new AtomicLong();
     private final AtomicLong unreportedDrops = new AtomicLong();
 
@@ -41,7 +40,7 @@ public final class LogQueue {
         writer.allowCoreThreadTimeOut(true);
     }
 
-    private static Thread daemon(Runnable task) {
+    private static Thread newWriterThread(Runnable task) {
         Thread thread = new Thread(task, "raft-lock-log");
         thread.setDaemon(true);
         return thread;

@@ -9,11 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Samples the metrics on a thread of its own. Any thread may read the samples, and never waits for
- * the engine.
+ * Samples the metrics on a thread of its own. Any thread may read the samples without waiting for the Raft engine.
  */
 public final class ActivityRecorder implements AutoCloseable {
-    private final ScheduledExecutorService thread =
+    private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(
                     task -> {
                         Thread sampler = new Thread(task, "activity");
@@ -22,7 +21,7 @@ public final class ActivityRecorder implements AutoCloseable {
                     });
     private final String version;
     private final History history;
-    private final ScheduledFuture<?> sampling;
+    private final ScheduledFuture<?> samplingTask;
     private volatile SortedMap<String, Boolean> peers = Collections.emptySortedMap();
 
     ActivityRecorder(
@@ -42,8 +41,8 @@ public final class ActivityRecorder implements AutoCloseable {
                             totals.get());
                     peers = group.peers();
                 };
-        long millis = History.INTERVAL.toMillis();
-        sampling = thread.scheduleWithFixedDelay(sample, millis, millis, TimeUnit.MILLISECONDS);
+        long intervalMillis = History.INTERVAL.toMillis();
+        samplingTask = scheduler.scheduleWithFixedDelay(sample, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the activity sampled after the given wall-clock time. Pass 0 for all samples. */
@@ -53,7 +52,7 @@ public final class ActivityRecorder implements AutoCloseable {
 
     @Override
     public void close() {
-        sampling.cancel(false);
-        thread.shutdown();
+        samplingTask.cancel(false);
+        scheduler.shutdown();
     }
 }

@@ -46,7 +46,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
     }
 
     /**
-     * Returns the number of members that cannot vote yet, because they have not joined or are
+     * Returns the number of awaited members: those that cannot vote yet, because they have not joined or are
      * catching up.
      */
     public int awaited() {

@@ -34,7 +34,7 @@ final class History {
         this.syncs = new Window(group.syncs());
     }
 
-    /** Adds a sample. The first has rates of zero, as its totals include the replay of the log. */
+    /** Adds a sample. The first sample has rates of zero, because its totals include the commands replayed from the log at startup. */
     synchronized void sample(
             long timeMillis, long nowNanos, Activity.Counts counts, Totals totals) {
         Totals previousTotals = lastTotals == null ? totals : lastTotals;
@@ -56,10 +56,10 @@ final class History {
                         timeMillis,
                         counts,
                         rates,
-                        acquires.next(),
-                        holds.next(),
-                        commits.next(),
-                        syncs.next()));
+                        acquires.latencySinceLastCall(),
+                        holds.latencySinceLastCall(),
+                        commits.latencySinceLastCall(),
+                        syncs.latencySinceLastCall()));
     }
 
     synchronized List<Activity.Sample> after(long timeMillis) {
@@ -76,7 +76,7 @@ final class History {
             previousCounts = histogram.counts();
         }
 
-        Activity.@Nullable Latency next() {
+        Activity.@Nullable Latency latencySinceLastCall() {
             long[] currentCounts = histogram.counts();
             if (Arrays.equals(currentCounts, previousCounts)) {
                 return null;

@@ -65,7 +65,7 @@ public final class ServerMetrics implements AutoCloseable {
 
     private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
     private final LongSupplier acceptedConnections;
-    private final LongSupplier refusedBusy;
+    private final LongSupplier busyRefusals;
 
     /**
      * Registers all metrics.
@@ -74,17 +74,17 @@ public final class ServerMetrics implements AutoCloseable {
      * @param openConnections how many clients are connected
      * @param acceptedConnections how many connections there have been since startup, including
      *     refused ones
-     * @param refusedBusy how many requests have been refused with BUSY since startup
+     * @param busyRefusals how many requests have been refused with BUSY since startup
      */
     public ServerMetrics(
             ReplicatedLog log,
             LongSupplier diskFreeBytes,
             IntSupplier openConnections,
             LongSupplier acceptedConnections,
-            LongSupplier refusedBusy) {
+            LongSupplier busyRefusals) {
         this.log = log;
         this.acceptedConnections = acceptedConnections;
-        this.refusedBusy = refusedBusy;
+        this.busyRefusals = busyRefusals;
         for (Outcome.Kind kind : Outcome.Kind.values()) {
             outcomes.put(
                     kind, counter("raftlock.commands", "Commands applied", "outcome", kind.name()));
@@ -98,7 +98,7 @@ public final class ServerMetrics implements AutoCloseable {
                             "kind",
                             kind.name()));
         }
-        gauge("raftlock.leading", "1 while this node is the leader", log, node -> isLeading(node));
+        gauge("raftlock.leading", "1 while this node is the leader", log, node -> oneIfLeading(node));
         gauge(
                 "raftlock.has.leader",
                 "1 while this node is the leader or follows one",
@@ -126,19 +126,19 @@ public final class ServerMetrics implements AutoCloseable {
         functionCounter(
                 "raftlock.refused.busy",
                 "Requests refused with BUSY since the start",
-                metrics -> metrics.refusedBusy.getAsLong());
+                metrics -> metrics.busyRefusals.getAsLong());
         functionCounter(
                 "raftlock.log.lines.dropped",
                 "Log lines dropped because the log output was too slow",
                 metrics -> (double) LogQueue.SHARED.dropped());
-        registerLocks();
-        registerStored();
+        registerLockMetrics();
+        registerStoredStateGauges();
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         garbageCollection.bindTo(registry);
     }
 
-    private void registerLocks() {
+    private void registerLockMetrics() {
         stateGauge(
                 "raftlock.longest.queue",
                 "Waiters of the most contended lock",
@@ -171,18 +171,18 @@ public final class ServerMetrics implements AutoCloseable {
             String label = reason.name().replace("SESSION_", "");
             endedSessions.put(reason, counter("raftlock.sessions.ended", help, "reason", label));
         }
-        registerLoss(HoldRecord.Outcome.SESSION_EXPIRED, EndReason.SESSION_EXPIRED);
-        registerLoss(HoldRecord.Outcome.GAVE_UP, EndReason.SESSION_EXPIRED);
-        registerLoss(HoldRecord.Outcome.TIME_LIMIT, EndReason.MAX_HOLD_REACHED);
-        registerLoss(HoldRecord.Outcome.FORCED, EndReason.FORCED);
+        registerLostHoldCounter(HoldRecord.Outcome.SESSION_EXPIRED, EndReason.SESSION_EXPIRED);
+        registerLostHoldCounter(HoldRecord.Outcome.GAVE_UP, EndReason.SESSION_EXPIRED);
+        registerLostHoldCounter(HoldRecord.Outcome.TIME_LIMIT, EndReason.MAX_HOLD_REACHED);
+        registerLostHoldCounter(HoldRecord.Outcome.FORCED, EndReason.FORCED);
     }
 
-    private void registerLoss(HoldRecord.Outcome outcome, EndReason label) {
+    private void registerLostHoldCounter(HoldRecord.Outcome outcome, EndReason label) {
         String help = "Holds that were lost while this node was the leader";
         lostHolds.put(outcome, counter("raftlock.holds.lost", help, "reason", label.name()));
     }
 
-    private void registerStored() {
+    private void registerStoredStateGauges() {
         for (StoredEntry.Kind kind : StoredEntry.Kind.values()) {
             Gauge.builder("raftlock.stored", () -> log.read(s -> s.inventory().storedCount(kind)))
                     .description("Latches, resized semaphores and reservations")
@@ -205,7 +205,7 @@ public final class ServerMetrics implements AutoCloseable {
                 Long::doubleValue);
     }
 
-    /** Registers the counter of log entries that the history has dropped. */
+    /** Registers the counter of log entries that the lock history has dropped. */
     public void countDroppedHistory(LongSupplier entries) {
         functionCounter(
                 "raftlock.history.dropped.entries",
@@ -223,7 +223,7 @@ public final class ServerMetrics implements AutoCloseable {
             String cluster, Supplier<ClusterView> view, Supplier<ClusterHealth> health) {
         MemberMetrics members = new MemberMetrics(cluster, view, health);
         register(members);
-        collect(members::cluster);
+        registerCollector(members::cluster);
     }
 
     /** Registers the metrics of the Raft group. */
@@ -246,7 +246,7 @@ public final class ServerMetrics implements AutoCloseable {
                 "raftlock.elections",
                 "Terms in which this node has known a leader",
                 metrics -> (double) group.elections());
-        collect(() -> reachabilityGauge(group.peers()));
+        registerCollector(() -> reachabilityGauge(group.peers()));
     }
 
     /** Starts to sample the metrics for the console, until the result is closed. */
@@ -289,7 +289,7 @@ public final class ServerMetrics implements AutoCloseable {
     }
 
     private void histogram(String name, String help, Histogram histogram) {
-        collect(
+        registerCollector(
                 () ->
                         HistogramSnapshot.builder()
                                 .name(name)
@@ -298,7 +298,7 @@ public final class ServerMetrics implements AutoCloseable {
                                 .build());
     }
 
-    private void collect(Collector collector) {
+    private void registerCollector(Collector collector) {
         registry.getPrometheusRegistry().register(collector);
     }
 
@@ -341,19 +341,19 @@ public final class ServerMetrics implements AutoCloseable {
         gauge(name, help, log, node -> node.read(value).doubleValue());
     }
 
-    private static double isLeading(ReplicatedLog log) {
+    private static double oneIfLeading(ReplicatedLog log) {
         return log.isLeading() ? 1 : 0;
     }
 
     /**
-     * Counts the outcomes and notices of an entry. A no-op cancel counts as done, and a transaction
+     * Counts the outcomes and notices of an entry. A cancel that names no acquire counts as done, and a transaction
      * that acquires a key counts as a grant.
      */
     public void applied(Entry entry, Applied applied) {
         List<Outcome> outcomesToCount = new ArrayList<>(applied.outcomes());
         for (int i = 0; i < outcomesToCount.size(); i++) {
-            // A no-op cancel only consumes its request number, as when an HTTP caller collects a
-            // grant.
+            // A cancel that names no acquire only uses up its own request number. One is sent, for
+            // example, when an HTTP caller fetches its grant.
             if (outcomesToCount.get(i) instanceof Outcome.Cancelled
                     && !(entry.commands().get(i).request() instanceof Request.CancelAcquire cancel
                             && cancel.acquireNumber() != 0)) {
