@@ -80,8 +80,8 @@ public final class AcquireOptions {
     }
 
     /**
-     * Replaces the {@link #minHold} of a {@link DetachedHold} with the one in these options, if any, when {@link RaftLockClient#takeUp} claims the hold. Other calls ignore
-     * this setting.
+     * Replaces the {@link #minHold} of a {@link DetachedHold} with the one in these options, if
+     * any, when {@link RaftLockClient#takeUp} claims the hold. Other calls ignore this setting.
      */
     public AcquireOptions replacingMinHold() {
         return with(copy -> copy.replacesMinHold = true);
@@ -125,7 +125,10 @@ public final class AcquireOptions {
     }
 
     /**
-     * Makes a timed acquire distinguish a held lock from an outage. When the time is up, the acquire returns false or empty only if the cluster has reported that the lock is held and the client is still connected to a leader. Otherwise the acquire fails with {@link ClusterUnavailableException}, which can also happen if the time is too short to connect.
+     * Makes a timed acquire distinguish a held lock from an outage. When the time is up, the
+     * acquire returns false or empty only if the cluster has reported that the lock is held and the
+     * client is still connected to a leader. Otherwise the acquire fails with {@link
+     * ClusterUnavailableException}, which can also happen if the time is too short to connect.
      */
     public AcquireOptions failIfUnavailable() {
         return with(copy -> copy.failsIfUnavailable = true);
@@ -191,16 +194,19 @@ public final class AcquireOptions {
 
     /**
      * Lets callers in this client queue locally for a {@linkplain #cacheFor cached} lock, and pass
-     * it on without contacting the cluster, with a greater token for each holder. This option is for a lock that many
-     * threads in a few processes compete for. It gives up strict first-come-first-served order:
-     * once another client is waiting, the lock is passed on at most {@code maxTurns} more times,
-     * and not after {@code maxTime}. Then the lock goes to the head of the cluster's queue. Default: the
-     * limits of the client ({@link RaftLockClient.Builder#localHandOff}).
+     * it on without contacting the cluster, with a greater token for each holder. This option is
+     * for a lock that many threads in a few processes compete for. It gives up strict
+     * first-come-first-served order: once another client is waiting, the lock is passed on at most
+     * {@code maxTurns} more times, and not after {@code maxTime}. Then the lock goes to the head of
+     * the cluster's queue. Default: the limits of the client ({@link
+     * RaftLockClient.Builder#localHandOff}).
      *
-     * <p>Requires {@link #cacheFor}. An acquire still waits in the cluster's queue if it cannot be cached, if it uses {@link #onProgress}, or if its thread holds another lock.
+     * <p>Requires {@link #cacheFor}. An acquire still waits in the cluster's queue if it cannot be
+     * cached, if it uses {@link #onProgress}, or if its thread holds another lock.
      *
      * @param maxTurns zero to disable local hand-off
-     * @param maxTime counted from when this client learns that another client is waiting. Reaching this limit does not end the current hold
+     * @param maxTime counted from when this client learns that another client is waiting. Reaching
+     *     this limit does not end the current hold
      * @throws IllegalArgumentException if a limit is negative, or if {@code maxTime} is zero and
      *     {@code maxTurns} is not
      */

@@ -29,7 +29,8 @@ final class AsyncTask<T extends @Nullable Object> {
      *
      * @param traceContext runs the task and completes the result, directly on the calling thread
      */
-    AsyncTask(Function<? super LockGrant, ? extends CompletionStage<T>> body, Executor traceContext) {
+    AsyncTask(
+            Function<? super LockGrant, ? extends CompletionStage<T>> body, Executor traceContext) {
         this.body = Objects.requireNonNull(body, "body");
         this.traceContext = traceContext;
     }

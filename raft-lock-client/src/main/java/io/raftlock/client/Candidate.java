@@ -15,7 +15,9 @@ public interface Candidate extends AutoCloseable {
         return token().isPresent();
     }
 
-    /** Returns the fencing token of this candidate's leadership, or empty if it is not the leader. */
+    /**
+     * Returns the fencing token of this candidate's leadership, or empty if it is not the leader.
+     */
     Optional<FencingToken> token();
 
     /**

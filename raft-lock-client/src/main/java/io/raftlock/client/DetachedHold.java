@@ -4,7 +4,9 @@ import java.util.HexFormat;
 import java.util.Objects;
 
 /**
- * A lock that stays reserved without a holder, until an application claims it or the reservation expires. Claiming the lock is called <em>taking it up</em>; see {@link RaftLockClient#takeUp}. A detached hold can be stored and sent as text.
+ * A lock that stays reserved without a holder, until an application claims it or the reservation
+ * expires. Claiming the lock is called <em>taking it up</em>; see {@link RaftLockClient#takeUp}. A
+ * detached hold can be stored and sent as text.
  *
  * <pre>{@code
  * String text = lock.acquire().detach(Duration.ofHours(8)).toText();

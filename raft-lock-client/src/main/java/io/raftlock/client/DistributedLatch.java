@@ -12,10 +12,11 @@ import java.time.Duration;
  * client.latch("import/2026-12-21", 3).await();     // by all that need the result
  * }</pre>
  *
- * <p>The cluster keeps the count, so it outlives the applications that counted it down. A latch is first stored when it is counted down; reading or awaiting a latch stores nothing. A latch is kept until it
- * is {@linkplain #delete deleted} or its {@linkplain #countDown(int, Duration) lifetime} ends. An
- * open latch may also be evicted to make room once there are 100,000 latches. In each case, the
- * name then refers to a new, closed latch with the full count.
+ * <p>The cluster keeps the count, so it outlives the applications that counted it down. A latch is
+ * first stored when it is counted down; reading or awaiting a latch stores nothing. A latch is kept
+ * until it is {@linkplain #delete deleted} or its {@linkplain #countDown(int, Duration) lifetime}
+ * ends. An open latch may also be evicted to make room once there are 100,000 latches. In each
+ * case, the name then refers to a new, closed latch with the full count.
  */
 public interface DistributedLatch {
 

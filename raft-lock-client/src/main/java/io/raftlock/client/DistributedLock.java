@@ -44,12 +44,13 @@ import java.util.function.Supplier;
  * has elapsed. As soon as it is lost according to the local clock, {@link #isHeldByCurrentThread}
  * is false and {@link #holdCount} is 0.
  *
- * <p>Each loss is reported to the thread once: by the result of {@code isHeldByCurrentThread} or {@code holdCount}, or by a {@link
- * LockLostException} from {@link #unlock} or from a method of {@link Lock} that acquires the lock.
- * An inner {@code lock()} therefore never reacquires what an outer block believes it still holds.
- * Once the loss has been reported, the thread may acquire the lock again, in a new session. {@link
- * #unlock} then applies to the new hold first. Further calls are matched against the lost hold, and throw {@link LockLostException}. Grants are independent of the thread: the loss of the
- * thread's hold neither affects existing grants nor prevents new ones.
+ * <p>Each loss is reported to the thread once: by the result of {@code isHeldByCurrentThread} or
+ * {@code holdCount}, or by a {@link LockLostException} from {@link #unlock} or from a method of
+ * {@link Lock} that acquires the lock. An inner {@code lock()} therefore never reacquires what an
+ * outer block believes it still holds. Once the loss has been reported, the thread may acquire the
+ * lock again, in a new session. {@link #unlock} then applies to the new hold first. Further calls
+ * are matched against the lost hold, and throw {@link LockLostException}. Grants are independent of
+ * the thread: the loss of the thread's hold neither affects existing grants nor prevents new ones.
  *
  * <p>A thread that ends without {@link #unlock} does not free the lock, because the work done under
  * it may be incomplete. The lock stays held until the client is closed, and the client logs a
@@ -125,10 +126,10 @@ public interface DistributedLock extends Lock {
      * less means a single attempt without waiting in the queue, like {@link #tryLock()}.
      *
      * <p>A free lock is acquired however short the time: while a leader is connected, the call
-     * waits for the leader's first response. The call may therefore overrun the given time by 50 ms or by
-     * the usual response time, whichever is longer, but by at most a second. Without a leader, the
-     * call returns on time. If the time is too short for any response, the call does not wait in
-     * the queue.
+     * waits for the leader's first response. The call may therefore overrun the given time by 50 ms
+     * or by the usual response time, whichever is longer, but by at most a second. Without a
+     * leader, the call returns on time. If the time is too short for any response, the call does
+     * not wait in the queue.
      *
      * @return whether this thread acquired the lock; also false if the cluster could not be reached
      *     in that time
@@ -283,7 +284,8 @@ public interface DistributedLock extends Lock {
      * <p>If the client has an observation registry, the task runs and the future completes in the
      * scope of the caller's current observation.
      *
-     * @param body the task, which runs on the same thread as would a dependent stage of {@link #acquireAsync()}
+     * @param body the task, which runs on the same thread as would a dependent stage of {@link
+     *     #acquireAsync()}
      * @return completes with the result of the task after the lock is released; fails as {@link
      *     #acquire()} does if the lock was not acquired
      */
@@ -457,11 +459,14 @@ public interface DistributedLock extends Lock {
 
     /**
      * Acquires the lock asynchronously. Cancelling the future, or completing it in any other way,
-     * leaves the queue or releases the lock. 
- *
- * <p>While the acquire is waiting, cancelling or completing a derived stage has the same effect, because the function that was to use the grant would never run. An example is the timeout in {@code acquireAsync().thenCompose(work).orTimeout(...)}. A {@link CompletableFuture#copy copy} can be cancelled or completed
-     * without this effect. Dependent stages run on the client's callback executor or, once the future is
-     * complete, on the thread that adds them.
+     * leaves the queue or releases the lock.
+     *
+     * <p>While the acquire is waiting, cancelling or completing a derived stage has the same
+     * effect, because the function that was to use the grant would never run. An example is the
+     * timeout in {@code acquireAsync().thenCompose(work).orTimeout(...)}. A {@link
+     * CompletableFuture#copy copy} can be cancelled or completed without this effect. Dependent
+     * stages run on the client's callback executor or, once the future is complete, on the thread
+     * that adds them.
      *
      * <p>Once the lock is granted, only the code that receives the grant can release it. If a stage
      * is cancelled or completed after the grant but before its function has begun, the function

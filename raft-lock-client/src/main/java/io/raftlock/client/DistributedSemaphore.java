@@ -49,8 +49,9 @@ public interface DistributedSemaphore {
 
     /**
      * Asks the cluster how many permits are currently free. Use this only for monitoring: the
-     * number may have changed by the time it is returned, and waiters come first. If there are more holders than {@link RaftLockClient#details} lists, each unlisted holder is assumed to have one permit. Fails as {@link
-     * #permitsInForce} does.
+     * number may have changed by the time it is returned, and waiters come first. If there are more
+     * holders than {@link RaftLockClient#details} lists, each unlisted holder is assumed to have
+     * one permit. Fails as {@link #permitsInForce} does.
      */
     default int availablePermits() {
         throw new UnsupportedOperationException("availablePermits");

@@ -8,14 +8,15 @@ package io.raftlock.client;
  * the lock and does not know it yet. A new cluster starts with low tokens, and a restored cluster
  * continues above all earlier tokens.
  *
- * <p>The storage must see the token before the holder's first read, and with each write. If the storage checks only writes, an earlier holder can still write between this holder's read and its write,
- * and that update is lost. See {@link io.raftlock.client.guard.ColumnGuard} and {@link
+ * <p>The storage must see the token before the holder's first read, and with each write. If the
+ * storage checks only writes, an earlier holder can still write between this holder's read and its
+ * write, and that update is lost. See {@link io.raftlock.client.guard.ColumnGuard} and {@link
  * io.raftlock.client.guard.TableGuard}.
  *
  * @param value the number to store and compare; never negative
  */
 public record FencingToken(long value) implements Comparable<FencingToken> {
-/** The number of low-order bits of a token that are not part of the log index. */
+    /** The number of low-order bits of a token that are not part of the log index. */
     private static final int POSITION_BITS = 12;
 
     /**

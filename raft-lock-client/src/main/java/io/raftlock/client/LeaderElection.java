@@ -21,9 +21,10 @@ import java.util.function.Consumer;
  * });
  * }</pre>
  *
- * <p>If the elected candidate is cut off from the cluster, its client revokes the leadership, based on the local clock, before another
- * candidate can be elected. A process that was paused notices this late; storage that checks the
- * {@link FencingToken} of reads and writes is protected in that case too.
+ * <p>If the elected candidate is cut off from the cluster, its client revokes the leadership, based
+ * on the local clock, before another candidate can be elected. A process that was paused notices
+ * this late; storage that checks the {@link FencingToken} of reads and writes is protected in that
+ * case too.
  */
 public interface LeaderElection {
 
@@ -83,7 +84,8 @@ public interface LeaderElection {
     /**
      * Asks the cluster for all candidates, as {@link RaftLockClient#details} does.
      *
-     * @return the leader first, then the others in the order in which they will lead. A long list may be truncated, but has at least the first twenty or so
+     * @return the leader first, then the others in the order in which they will lead. A long list
+     *     may be truncated, but has at least the first twenty or so
      * @throws ClusterUnavailableException if there is no response within the request timeout
      * @throws IllegalStateException if the client is closed
      */

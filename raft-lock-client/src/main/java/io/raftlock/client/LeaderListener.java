@@ -10,7 +10,8 @@ public interface LeaderListener {
     /**
      * Called when the candidate has become the leader. It stays the leader when this method returns
      * or throws; use {@link LeaderElection#lead} to step down at that point instead. If the
-     * leadership ends while this method runs, its thread is interrupted, and {@link #onRevoked} is called after this method has returned.
+     * leadership ends while this method runs, its thread is interrupted, and {@link #onRevoked} is
+     * called after this method has returned.
      *
      * @param token higher than that of every earlier leader; pass it with each read and write
      */

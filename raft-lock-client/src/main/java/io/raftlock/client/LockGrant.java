@@ -46,16 +46,17 @@ public interface LockGrant extends AutoCloseable {
 
     /**
      * Returns how long the hold is guaranteed to last if no node responds from now on, or zero if
-     * it has ended. Each keep-alive that the cluster acknowledges extends the time, but never beyond the end of
-     * {@link AcquireOptions#maxHold}.
+     * it has ended. Each keep-alive that the cluster acknowledges extends the time, but never
+     * beyond the end of {@link AcquireOptions#maxHold}.
      */
     Duration remaining();
 
     /**
      * Sets the hold to expire after the given time from now, replacing any earlier deadline. A hold
      * without {@link AcquireOptions#maxHold} gets a deadline this way. Waits until the cluster
-     * confirms the new deadline or the session's lease expires, whichever comes first. Until then, the hold
-     * expires at the earlier of the two deadlines. Not interruptible; the interrupt flag stays set.
+     * confirms the new deadline or the session's lease expires, whichever comes first. Until then,
+     * the hold expires at the earlier of the two deadlines. Not interruptible; the interrupt flag
+     * stays set.
      *
      * @param time counted from when the cluster handles the request; rounded up to whole
      *     milliseconds; at most ten years
@@ -71,16 +72,18 @@ public interface LockGrant extends AutoCloseable {
 
     /**
      * Returns a stage that completes when the hold is lost, and never completes if it is released
-     * first. After a release that did not wait ({@link AcquireOptions#asyncRelease}), the stage still completes if the hold was lost before the release took effect. Dependents run on the client's
-     * callback executor.
+     * first. After a release that did not wait ({@link AcquireOptions#asyncRelease}), the stage
+     * still completes if the hold was lost before the release took effect. Dependents run on the
+     * client's callback executor.
      */
     CompletionStage<LossReason> lost();
 
     /**
-     * Returns a stage that completes when an operator requests the release of this lock. Such a request is a forced release with a revocation grace period, which gives this holder time to finish. From then on {@link #remaining} is at
-     * most the length of that period, after which the hold is lost with {@link LossReason#FORCED}.
-     * The stage's value is the operator's reason, or empty if none has arrived. Dependents run on
-     * the client's callback executor.
+     * Returns a stage that completes when an operator requests the release of this lock. Such a
+     * request is a forced release with a revocation grace period, which gives this holder time to
+     * finish. From then on {@link #remaining} is at most the length of that period, after which the
+     * hold is lost with {@link LossReason#FORCED}. The stage's value is the operator's reason, or
+     * empty if none has arrived. Dependents run on the client's callback executor.
      */
     default CompletionStage<String> releaseRequested() {
         return new CompletableFuture<String>().minimalCompletionStage();
@@ -88,8 +91,8 @@ public interface LockGrant extends AutoCloseable {
 
     /**
      * Ends this grant, but leaves the lock reserved: another application, or this one after a
-     * restart, can claim it ("take it up") with {@link RaftLockClient#takeUp}. Not interruptible; the interrupt
-     * flag stays set.
+     * restart, can claim it ("take it up") with {@link RaftLockClient#takeUp}. Not interruptible;
+     * the interrupt flag stays set.
      *
      * @param longest the time after which the lock becomes free if nobody takes it up; rounded up
      *     to whole milliseconds; at most ten years

@@ -13,7 +13,8 @@ import io.raftlock.protocol.SessionId;
  * @param clientPid the process id of the holder
  * @param metadata the metadata of the acquire ({@link AcquireOptions#metadata}), or empty
  * @param waiters the number of waiters
- * @param lastToken the greatest token that the holder can have; greater than {@code token} if the client caches the lock, because each local reuse gets a new token
+ * @param lastToken the greatest token that the holder can have; greater than {@code token} if the
+ *     client caches the lock, because each local reuse gets a new token
  */
 public record LockInfo(
         String name,

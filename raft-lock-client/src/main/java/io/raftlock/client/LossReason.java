@@ -9,7 +9,10 @@ public enum LossReason {
      */
     LEASE_RAN_OUT,
     /**
-     * The session has expired or was abandoned. Either the cluster no longer knows the session, because no keep-alive arrived in time or the cluster was restored from a backup, or the client has abandoned it after an internal failure such as an {@link OutOfMemoryError}. The exception message says which.
+     * The session has expired or was abandoned. Either the cluster no longer knows the session,
+     * because no keep-alive arrived in time or the cluster was restored from a backup, or the
+     * client has abandoned it after an internal failure such as an {@link OutOfMemoryError}. The
+     * exception message says which.
      */
     SESSION_EXPIRED,
     /** The cluster reports that the session was closed, though not by this client. */

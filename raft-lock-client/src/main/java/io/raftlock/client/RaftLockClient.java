@@ -96,8 +96,8 @@ public final class RaftLockClient implements AutoCloseable {
      *
      * <p>The members of the set are the same locks that {@link #lock} returns for these names, so
      * the set and the single locks exclude each other. A thread that holds the set cannot also
-     * acquire one of its locks, alone or in another set. Nor can a thread that holds one of the locks acquire the set. Such a call is
-     * refused at once with {@link RefusalCode#ALREADY_HELD}.
+     * acquire one of its locks, alone or in another set. Nor can a thread that holds one of the
+     * locks acquire the set. Such a call is refused at once with {@link RefusalCode#ALREADY_HELD}.
      *
      * @param names up to 32; the order does not matter
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if a name is not valid
@@ -127,13 +127,19 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Takes up a detached hold: claims the lock that {@link LockGrant#detach} left reserved, ahead of any waiters. The hold may have been detached by this or any other application. The grant has a new token. Not interruptible; the
-     * interrupt flag stays set.
+     * Takes up a detached hold: claims the lock that {@link LockGrant#detach} left reserved, ahead
+     * of any waiters. The hold may have been detached by this or any other application. The grant
+     * has a new token. Not interruptible; the interrupt flag stays set.
      *
      * <p>If the call fails, the client cancels it, even if the client is closed right afterwards.
-     * The cluster then keeps the reservation, and the call can be retried. However, if the failed call did take effect in the cluster, the reservation is lost in these cases:
- *
- * <ul><li>The session ends before the cancellation arrives. <li>{@link #close()} cannot reach the cluster. <li>A node is too old to restore the reservation.</ul>
+     * The cluster then keeps the reservation, and the call can be retried. However, if the failed
+     * call did take effect in the cluster, the reservation is lost in these cases:
+     *
+     * <ul>
+     *   <li>The session ends before the cancellation arrives.
+     *   <li>{@link #close()} cannot reach the cluster.
+     *   <li>A node is too old to restore the reservation.
+     * </ul>
      *
      * @return the grant, or empty if the reservation has expired or was already taken up
      * @throws ClusterUnavailableException if there is no response within the request timeout
@@ -233,7 +239,8 @@ public final class RaftLockClient implements AutoCloseable {
     /**
      * Asks the cluster, as {@link #describe} does, whether a lock is still held by the grant with
      * this token. If there are several holders, each one that {@link #details} lists has a current
-     * token. The lock may be lost a moment later. Storage that compares tokens itself is protected in that case too; this method is for storage that cannot compare them.
+     * token. The lock may be lost a moment later. Storage that compares tokens itself is protected
+     * in that case too; this method is for storage that cannot compare them.
      *
      * @param name a valid lock name, as for {@link #lock}
      * @param token from {@link LockGrant#token}
@@ -291,11 +298,20 @@ public final class RaftLockClient implements AutoCloseable {
     /**
      * Closes the session, which releases all its locks, and stops the client's threads. Takes at
      * most two seconds: if the cluster is not reached in that time, the locks become free when the
-     * session expires. 
- *
- * <ul><li>Asynchronous releases ({@link AcquireOptions#asyncRelease}) and {@link LockGrant#detach} calls in progress are confirmed first. A detach that is not confirmed in time fails with {@link LockLostException}. <li>Waiting calls, and all later ones, fail with {@link IllegalStateException}. <li>Grants that are held are lost with {@link LossReason#CLIENT_CLOSED}. Use {@link #close(Duration)} to wait for their release. <li>Election candidates resign. Their listeners and tasks have one second to return before other candidates can be elected. To wait longer, call {@link Candidate#resign} first.</ul>
- *
- * <p>Not interruptible; the interrupt flag stays set. A second call does nothing.
+     * session expires.
+     *
+     * <ul>
+     *   <li>Asynchronous releases ({@link AcquireOptions#asyncRelease}) and {@link
+     *       LockGrant#detach} calls in progress are confirmed first. A detach that is not confirmed
+     *       in time fails with {@link LockLostException}.
+     *   <li>Waiting calls, and all later ones, fail with {@link IllegalStateException}.
+     *   <li>Grants that are held are lost with {@link LossReason#CLIENT_CLOSED}. Use {@link
+     *       #close(Duration)} to wait for their release.
+     *   <li>Election candidates resign. Their listeners and tasks have one second to return before
+     *       other candidates can be elected. To wait longer, call {@link Candidate#resign} first.
+     * </ul>
+     *
+     * <p>Not interruptible; the interrupt flag stays set. A second call does nothing.
      */
     @Override
     public void close() {
@@ -320,7 +336,10 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Delays {@link #close(Duration)} until the given work completes, as a held lock would. {@link #takeUp} remains usable in the meantime. This is meant for work under a {@link DetachedHold}, which needs this client to claim and release its lock at the end. {@link #close()} does not wait.
+     * Delays {@link #close(Duration)} until the given work completes, as a held lock would. {@link
+     * #takeUp} remains usable in the meantime. This is meant for work under a {@link DetachedHold},
+     * which needs this client to claim and release its lock at the end. {@link #close()} does not
+     * wait.
      *
      * @param work completes, in any way, when it no longer needs this client
      */
@@ -512,8 +531,8 @@ public final class RaftLockClient implements AutoCloseable {
          * thread.
          *
          * <p>Tasks on the executor may call methods that block, and may wait for the future of an
-         * acquire. However, stages derived from that future, and the future of a release, complete on the
-         * executor: a task that waits for them needs a second executor thread.
+         * acquire. However, stages derived from that future, and the future of a release, complete
+         * on the executor: a task that waits for them needs a second executor thread.
          *
          * <p>By default, session listeners and election observers run on threads separate from all
          * other callbacks. With a custom executor their events have priority, but they wait if all
@@ -566,8 +585,9 @@ public final class RaftLockClient implements AutoCloseable {
          * DistributedLock#runAsync} keep the caller's current observation. Default: no
          * observations.
          *
-         * @param registry the registry, whose handlers run on the caller's thread or on the callback executor, and
-         *     must not acquire locks. An exception from a handler does not affect the lock
+         * @param registry the registry, whose handlers run on the caller's thread or on the
+         *     callback executor, and must not acquire locks. An exception from a handler does not
+         *     affect the lock
          */
         public Builder observationRegistry(ObservationRegistry registry) {
             tracing = MicrometerTracing.create(Objects.requireNonNull(registry, "registry"));

@@ -18,9 +18,10 @@ import java.time.Duration;
 public interface SessionListener {
 
     /**
-     * Called when the client has had no leader for a sixth of the session's time to live. That delay is at least half a second and at most two seconds. Most leader changes are shorter, and are not reported.
-     * The locks are still held; new acquires wait. This event precedes {@link #onSuspect}, and also
-     * occurs if a client's first call finds no leader.
+     * Called when the client has had no leader for a sixth of the session's time to live. That
+     * delay is at least half a second and at most two seconds. Most leader changes are shorter, and
+     * are not reported. The locks are still held; new acquires wait. This event precedes {@link
+     * #onSuspect}, and also occurs if a client's first call finds no leader.
      *
      * <p>A client without a session sends nothing while it is idle. It notices that its connection
      * has broken, but not that a node no longer responds.
@@ -36,8 +37,8 @@ public interface SessionListener {
     default void onConnected() {}
 
     /**
-     * Called when the session becomes suspect: no node has confirmed it for a third of its time to live. The locks are
-     * still held.
+     * Called when the session becomes suspect: no node has confirmed it for a third of its time to
+     * live. The locks are still held.
      *
      * @param left time until the client gives up the session unless a node confirms it
      */
@@ -55,9 +56,10 @@ public interface SessionListener {
     default void onLost(LossReason reason) {}
 
     /**
-     * Called when a lock was lost before its release took effect. This applies only to {@linkplain AcquireOptions#asyncRelease asynchronous releases}, which return too early to report the loss to the holder. A
-     * release that waits throws {@link LockLostException} instead. If the session has ended, {@link
-     * #onLost} follows.
+     * Called when a lock was lost before its release took effect. This applies only to {@linkplain
+     * AcquireOptions#asyncRelease asynchronous releases}, which return too early to report the loss
+     * to the holder. A release that waits throws {@link LockLostException} instead. If the session
+     * has ended, {@link #onLost} follows.
      *
      * @param lockName as returned by {@link LockGrant#lockName}
      * @param reason why it was lost

@@ -80,7 +80,9 @@ public final class TlsOptions {
     /**
      * Trusts CA certificates that are not in a file. Replaces any set with {@link #authority}.
      *
-     * @param current returns one or more certificates. The supplier is called again, on a background thread, whenever the client connects. If the result has changed, later connections use the new certificates
+     * @param current returns one or more certificates. The supplier is called again, on a
+     *     background thread, whenever the client connects. If the result has changed, later
+     *     connections use the new certificates
      */
     public TlsOptions authorities(Supplier<? extends Collection<X509Certificate>> current) {
         Objects.requireNonNull(current, "current");
@@ -115,7 +117,8 @@ public final class TlsOptions {
      * Authenticates with a key and certificate that are not in files. Replaces any set with {@link
      * #certificate}.
      *
-     * @param current returns the private key with its chain of X.509 certificates. The supplier is polled for changes as described for {@link #authorities}
+     * @param current returns the private key with its chain of X.509 certificates. The supplier is
+     *     polled for changes as described for {@link #authorities}
      */
     public TlsOptions keyEntry(Supplier<KeyStore.PrivateKeyEntry> current) {
         Objects.requireNonNull(current, "current");
@@ -176,7 +179,10 @@ public final class TlsOptions {
                 identity == null ? storeIdentity : identity.reader().get());
     }
 
-    /** Adds the key store's CA certificates to {@code trusted}, and returns its first private key and chain, or null if it has none. */
+    /**
+     * Adds the key store's CA certificates to {@code trusted}, and returns its first private key
+     * and chain, or null if it has none.
+     */
     private @Nullable Identity readStore(Path file, List<X509Certificate> trusted) {
         Identity firstIdentity = null;
         try (InputStream in = Files.newInputStream(file)) {

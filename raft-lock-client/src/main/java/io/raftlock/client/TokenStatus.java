@@ -6,8 +6,8 @@ package io.raftlock.client;
  */
 public enum TokenStatus {
     /**
-     * The lock is held by the grant with this token, or its client has kept it cached ever since that grant
-     * ({@link AcquireOptions#cacheFor}).
+     * The lock is held by the grant with this token, or its client has kept it cached ever since
+     * that grant ({@link AcquireOptions#cacheFor}).
      */
     CURRENT,
 
@@ -15,7 +15,9 @@ public enum TokenStatus {
     STALE,
 
     /**
-     * The token is greater than the holder's, so the cluster has not issued it for this lock. A valid token also gets this result if the lock has so many holders that {@link RaftLockClient#details} omits the newest, including the one with this token.
+     * The token is greater than the holder's, so the cluster has not issued it for this lock. A
+     * valid token also gets this result if the lock has so many holders that {@link
+     * RaftLockClient#details} omits the newest, including the one with this token.
      */
     UNKNOWN
 }

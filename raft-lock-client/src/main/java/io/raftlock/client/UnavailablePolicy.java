@@ -15,9 +15,11 @@ public enum UnavailablePolicy {
     /**
      * Where {@link #REFUSE} would fail, the thread acquires the lock within this client only: other
      * threads that use the client are excluded, and <em>other applications are not</em>. Use this
-     * for work that is better done twice than not at all. There is no fencing token. Later acquires in this client wait for that thread to unlock, even after the cluster is back.
+     * for work that is better done twice than not at all. There is no fencing token. Later acquires
+     * in this client wait for that thread to unlock, even after the cluster is back.
      *
-     * <p>The acquire still fails if another thread of this client holds or awaits a grant of the lock from the cluster, or has lost such a grant and has not been notified yet.
+     * <p>The acquire still fails if another thread of this client holds or awaits a grant of the
+     * lock from the cluster, or has lost such a grant and has not been notified yet.
      *
      * <p>Applies only to {@link DistributedLock#lockWith} and {@link
      * DistributedLock#tryLock(Duration, AcquireOptions)} on a single mutex. {@link

@@ -62,8 +62,12 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         encodings.put(type, new Encoding<>(reader, (Writer<O, Object, E>) writer));
     }
 
-    /** Registers an enum that is encoded as its code. {@code fromCode} must throw for an unknown code. */
-    protected final <T> void defineEnum(Class<T> type, IntFunction<T> fromCode, ToIntFunction<T> code) {
+    /**
+     * Registers an enum that is encoded as its code. {@code fromCode} must throw for an unknown
+     * code.
+     */
+    protected final <T> void defineEnum(
+            Class<T> type, IntFunction<T> fromCode, ToIntFunction<T> code) {
         define(
                 type,
                 in -> decodeConstant(fromCode, readCode(in)),
@@ -132,7 +136,7 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         return type.cast(layoutOf(type).read(in, count));
     }
 
-/** Writes the first {@code count} components of a record. */
+    /** Writes the first {@code count} components of a record. */
     public final void writeFirst(O out, Object record, int count) throws E {
         layoutOf(record.getClass()).write(out, record, count);
     }

@@ -21,8 +21,8 @@ import java.util.function.Function;
  * A connection to one node, with any number of requests in flight. It has no timeouts and retries
  * nothing. When it closes, unanswered requests fail with an {@link IOException} that says why.
  *
- * <p>Owned by its event loop, where futures complete. Any thread may open the connection, send requests and
- * close it.
+ * <p>Owned by its event loop, where futures complete. Any thread may open the connection, send
+ * requests and close it.
  */
 public final class Connection {
     private final Executor loopExecutor;
@@ -71,7 +71,8 @@ public final class Connection {
      * @param tlsInitializer adds the TLS handlers, if any
      */
     public CompletableFuture<Response> open(Bootstrap bootstrap, Consumer<Channel> tlsInitializer) {
-        loopExecutor.execute(() -> frameChannel.connect(bootstrap, tlsInitializer, frameChannel::fail));
+        loopExecutor.execute(
+                () -> frameChannel.connect(bootstrap, tlsInitializer, frameChannel::fail));
         return greeting;
     }
 
@@ -81,8 +82,9 @@ public final class Connection {
     }
 
     /**
-     * Sends a request and returns its response, without checking that the node's protocol version supports the request. Call this method only after {@link
-     * #greeting()} has completed with a {@link Response.Welcome}.
+     * Sends a request and returns its response, without checking that the node's protocol version
+     * supports the request. Call this method only after {@link #greeting()} has completed with a
+     * {@link Response.Welcome}.
      */
     public CompletableFuture<Response> ask(Request request) {
         CompletableFuture<Response> answer = new CompletableFuture<>();

@@ -18,7 +18,10 @@ import java.util.Map;
  * @param <C> the caller's state for a pending call
  */
 public final class Conversation<C> {
-    /** The refusal that callers report, instead of sending a request, if the node is too old to understand it. */
+    /**
+     * The refusal that callers report, instead of sending a request, if the node is too old to
+     * understand it.
+     */
     public static final Response TOO_OLD =
             new Response.Refused(
                     ErrorCode.UNSUPPORTED_VERSION,
@@ -68,7 +71,10 @@ public final class Conversation<C> {
         return call;
     }
 
-    /** Returns a live view of the unanswered calls. If the view is cleared, later answers to those calls are ignored. */
+    /**
+     * Returns a live view of the unanswered calls. If the view is cleared, later answers to those
+     * calls are ignored.
+     */
     public Collection<C> unanswered() {
         return unanswered.values();
     }

@@ -22,7 +22,8 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * Exchanges frames with one node over a Netty channel, with or without TLS. All frames sent in one iteration of the event loop are written together. Owned by that loop.
+ * Exchanges frames with one node over a Netty channel, with or without TLS. All frames sent in one
+ * iteration of the event loop are written together. Owned by that loop.
  */
 public class FrameChannel {
     private static final int INITIAL_BUFFER_BYTES = 4 * 1024;
@@ -66,7 +67,9 @@ public class FrameChannel {
      *     #fail}
      */
     public void connect(
-            Bootstrap bootstrap, Consumer<Channel> tlsInitializer, Consumer<Throwable> onConnectFailure) {
+            Bootstrap bootstrap,
+            Consumer<Channel> tlsInitializer,
+            Consumer<Throwable> onConnectFailure) {
         ChannelInitializer<Channel> handlers =
                 new ChannelInitializer<>() {
                     @Override
@@ -81,8 +84,8 @@ public class FrameChannel {
                 };
         ChannelFuture connectFuture = bootstrap.group(loop).handler(handlers).connect();
         if (connectFuture.cause() != null) {
-// After an immediate failure, such as too many open files, Netty would run the
-// future's listeners on a thread other than the loop.
+            // After an immediate failure, such as too many open files, Netty would run the
+            // future's listeners on a thread other than the loop.
             loop.execute(() -> onConnectFailure.accept(connectFuture.cause()));
             return;
         }
@@ -204,11 +207,16 @@ public class FrameChannel {
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            fail(hasReceivedBytes ? "closed by the node" : FailureText.ofSilentClose(tls != null), null);
+            fail(
+                    hasReceivedBytes
+                            ? "closed by the node"
+                            : FailureText.ofSilentClose(tls != null),
+                    null);
         }
 
         /**
-         * Fails the channel. A reset before the first byte arrives is reported as a close without an answer, because TCP resets the connection when a peer closes it with unread input.
+         * Fails the channel. A reset before the first byte arrives is reported as a close without
+         * an answer, because TCP resets the connection when a peer closes it with unread input.
          */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {

@@ -31,7 +31,8 @@ final class AcquireCodec {
         WireCodec.writeName(out, lock.name());
         out.writeLong(lock.owner());
         // Version 1 reads this byte as a boolean, and treats any nonzero value as true.
-        out.writeByte((acquire.queue() ? QUEUE_FLAG : 0) | (lock.terms().isUntimed() ? UNTIMED_FLAG : 0));
+        out.writeByte(
+                (acquire.queue() ? QUEUE_FLAG : 0) | (lock.terms().isUntimed() ? UNTIMED_FLAG : 0));
         out.writeLong(lock.maxHoldMillis());
         WireCodec.writeText(out, lock.metadata());
     }
@@ -76,7 +77,10 @@ final class AcquireCodec {
                 new LockRequest(name, owner, maxHoldMillis, metadata, mode, terms));
     }
 
-    /** Writes a take-up, which acquires a detached lock: the token and secret of the detached hold, followed by an acquire that does not queue. */
+    /**
+     * Writes a take-up, which acquires a detached lock: the token and secret of the detached hold,
+     * followed by an acquire that does not queue.
+     */
     static void writeTakeUp(ByteBuf out, Request.TakeUp takeUp) {
         out.writeLong(takeUp.token());
         out.writeLong(takeUp.secret());

@@ -7,12 +7,14 @@ import java.util.List;
  *
  * @param minHoldMillis how long after the grant the lock stays unavailable, even if the hold ends
  *     earlier
- * @param others the other locks of a lock set, which are acquired atomically with {@link LockRequest#name}
+ * @param others the other locks of a lock set, which are acquired atomically with {@link
+ *     LockRequest#name}
  * @param isUntimed whether the owner blocks without a timeout until it has the lock. Such waits can
  *     deadlock
  * @param isCached whether the client wants to keep the lock after its use, until the cluster asks
  *     for it back with a {@link Response.Recall}
- * @param inUse the cached locks that the owner is using while it waits, each identified by the request number of its acquire
+ * @param inUse the cached locks that the owner is using while it waits, each identified by the
+ *     request number of its acquire
  */
 public record AcquireTerms(
         long minHoldMillis,
@@ -33,7 +35,10 @@ public record AcquireTerms(
         this(minHoldMillis, others, isUntimed, false, List.of());
     }
 
-    /** Returns terms without caching options. Common values share an instance, because there may be millions of acquires. */
+    /**
+     * Returns terms without caching options. Common values share an instance, because there may be
+     * millions of acquires.
+     */
     public static AcquireTerms of(long minHoldMillis, List<LockName> others, boolean isUntimed) {
         if (minHoldMillis == 0 && others.isEmpty()) {
             return isUntimed ? UNTIMED : NONE;

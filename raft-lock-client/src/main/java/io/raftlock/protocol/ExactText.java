@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Converts text to UTF-8 and back without loss. The conversions in {@link String} silently replace malformed input;
- * {@code CharsetEncoder} and {@code CharsetDecoder} can report it, but are several times slower for
- * a lock name.
+ * Converts text to UTF-8 and back without loss. The conversions in {@link String} silently replace
+ * malformed input; {@code CharsetEncoder} and {@code CharsetDecoder} can report it, but are several
+ * times slower for a lock name.
  */
 public final class ExactText {
     /** The character that the {@link String} constructor substitutes for malformed bytes. */

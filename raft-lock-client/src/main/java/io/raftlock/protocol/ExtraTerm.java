@@ -3,20 +3,23 @@ package io.raftlock.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An acquire option ("term") that was added after {@link AcquireTerms} was published, and so cannot be a component of that record. Adding a constant here is enough to carry an option
- * through the wire, the log and snapshots. An option's value is a number, and 0 means that it is
- * not set.
+ * An acquire option ("term") that was added after {@link AcquireTerms} was published, and so cannot
+ * be a component of that record. Adding a constant here is enough to carry an option through the
+ * wire, the log and snapshots. An option's value is a number, and 0 means that it is not set.
  */
 public enum ExtraTerm {
     /**
-     * Set to 1 if the client wants to cache the lock and hand it from one locally queued caller to the next. The {@link Response.Grant} then includes spare tokens for those callers even if the lock has waiters in the cluster. If there are such waiters, the client also gets a {@link Response.Recall}.
+     * Set to 1 if the client wants to cache the lock and hand it from one locally queued caller to
+     * the next. The {@link Response.Grant} then includes spare tokens for those callers even if the
+     * lock has waiters in the cluster. If there are such waiters, the client also gets a {@link
+     * Response.Recall}.
      */
     HAND_OFF(128, 6),
 
     /**
-     * The request number of the enclosing acquire: the calling thread's most recent acquire whose lock it still holds.
-     * This hint lets the new acquire bypass lock sets that are waiting for that thread. Since
-     * version 4.
+     * The request number of the enclosing acquire: the calling thread's most recent acquire whose
+     * lock it still holds. This hint lets the new acquire bypass lock sets that are waiting for
+     * that thread. Since version 4.
      */
     NESTED_IN(129, 7);
 
@@ -26,7 +29,8 @@ public enum ExtraTerm {
     /**
      * Declares an option.
      *
-     * @param field the field number, which must exceed that of the previous constant. It must be at least 128, so that a node that does not know the option refuses the acquire
+     * @param field the field number, which must exceed that of the previous constant. It must be at
+     *     least 128, so that a node that does not know the option refuses the acquire
      */
     ExtraTerm(int field, int format) {
         this.field = field;

@@ -1,7 +1,8 @@
 package io.raftlock.protocol;
 
 /**
- * A range of the log for which the lock history lacks some or all holds. Its times use the same clock as those of a {@link HoldRecord}. Internal, not public API.
+ * A range of the log for which the lock history lacks some or all holds. Its times use the same
+ * clock as those of a {@link HoldRecord}. Internal, not public API.
  *
  * @param afterPosition the start of the range, exclusive
  * @param lastPosition the end of the range, inclusive
@@ -19,7 +20,10 @@ public record HistoryGap(
     public enum Kind implements HoldRecord.Coded {
         /** Any hold may be missing: the node was down, fell behind, or could not write. */
         NOT_RECORDED(1),
-        /** Records of {@linkplain HoldRecord.Outcome#isLoss lost} holds were deleted because of their age or to free space. */
+        /**
+         * Records of {@linkplain HoldRecord.Outcome#isLoss lost} holds were deleted because of
+         * their age or to free space.
+         */
         DELETED_LOST(2),
         /** Records of holds that lasted more than a second were deleted. */
         DELETED_LONG(3),
@@ -27,10 +31,13 @@ public record HistoryGap(
         DELETED_SHORT(4),
         /** Records were deleted for locks that had more than ten holds a minute. */
         DELETED_BUSY(5),
-        /** Records of lost holds were deleted for locks that were lost more than ten times a minute. */
+        /**
+         * Records of lost holds were deleted for locks that were lost more than ten times a minute.
+         */
         DELETED_OFTEN_LOST(8),
         /**
-         * Holds that lasted up to a second were only counted, because there were too many to record.
+         * Holds that lasted up to a second were only counted, because there were too many to
+         * record.
          */
         COUNTED(6),
         /** Some current holds did not fit into the response. */
@@ -48,7 +55,10 @@ public record HistoryGap(
         }
     }
 
-    /** Returns a gap that covers this gap and {@code other}, with this gap's kind and the given count. */
+    /**
+     * Returns a gap that covers this gap and {@code other}, with this gap's kind and the given
+     * count.
+     */
     public HistoryGap span(HistoryGap other, long total) {
         return new HistoryGap(
                 kind,

@@ -11,12 +11,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Fills the gaps in the leader's lock history from other nodes. Each node records holds as it applies the log, so a node that was down may lack records that the others have. Internal, not public API.
+ * Fills the gaps in the leader's lock history from other nodes. Each node records holds as it
+ * applies the log, so a node that was down may lack records that the others have. Internal, not
+ * public API.
  */
 public final class HistoryPages {
     private HistoryPages() {}
 
-    /** Returns the addresses of the nodes that may be able to fill the page's unrecorded ranges; empty if the page has no such range. */
+    /**
+     * Returns the addresses of the nodes that may be able to fill the page's unrecorded ranges;
+     * empty if the page has no such range.
+     */
     public static List<String> nodesToAsk(Response.History page) {
         return unrecordedGaps(page).isEmpty() ? List.of() : page.otherNodes();
     }
@@ -27,7 +32,8 @@ public final class HistoryPages {
      *
      * @param maxEndedHolds the maximum number of ended holds in the result
      */
-    public static Response.History complete(Response.History page, Response response, int maxEndedHolds) {
+    public static Response.History complete(
+            Response.History page, Response response, int maxEndedHolds) {
         if (!(response instanceof Response.History other) || !fillsGap(other, page)) {
             return page;
         }

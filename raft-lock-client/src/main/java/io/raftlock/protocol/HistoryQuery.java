@@ -1,7 +1,8 @@
 package io.raftlock.protocol;
 
 /**
- * Selects holds from the lock history. A criterion that is empty or 0 matches every hold. Internal, not public API.
+ * Selects holds from the lock history. A criterion that is empty or 0 matches every hold. Internal,
+ * not public API.
  *
  * @param name the name of the lock, or the prefix of the names
  * @param sinceMillis selects holds that had not ended by this epoch time
@@ -27,7 +28,10 @@ public record HistoryQuery(
         return token == 0 || (first <= token && token <= last);
     }
 
-    /** Whether the query selects the hold, whose times must be epoch times. An unknown time satisfies any time criterion. */
+    /**
+     * Whether the query selects the hold, whose times must be epoch times. An unknown time
+     * satisfies any time criterion.
+     */
     public boolean matches(HoldRecord hold) {
         return matchesName(hold.name().value())
                 && matchesTokens(hold.token(), hold.lastToken())

@@ -4,7 +4,8 @@ import java.util.Comparator;
 import java.util.Locale;
 
 /**
- * One hold in the history of a lock. Inside a node, its times are on the cluster clock; in a response, they are epoch times. A time of 0 means unknown. Internal, not public API.
+ * One hold in the history of a lock. Inside a node, its times are on the cluster clock; in a
+ * response, they are epoch times. A time of 0 means unknown. Internal, not public API.
  *
  * @param id where the hold ended in the log, or {@link Id#OPEN}
  * @param lastToken the highest token that the holder could have; above {@code token} if the client
@@ -39,7 +40,8 @@ public record HoldRecord(
     /**
      * Identifies a record, and is the same on all nodes.
      *
-     * @param position the log position of the entry that ended the hold; comparable with fencing tokens
+     * @param position the log position of the entry that ended the hold; comparable with fencing
+     *     tokens
      * @param ordinal the index among the holds that this entry ended
      */
     public record Id(long position, int ordinal) implements Comparable<Id> {
@@ -110,7 +112,10 @@ public record HoldRecord(
         SEMAPHORE(4),
         /** A key of the Redis port. */
         KEY(5),
-        /** A hold without a session. It keeps the lock unavailable after a hold was detached, or ended before its minimum hold time had passed. */
+        /**
+         * A hold without a session. It keeps the lock unavailable after a hold was detached, or
+         * ended before its minimum hold time had passed.
+         */
         RESERVATION(6);
 
         private final int code;
@@ -141,7 +146,10 @@ public record HoldRecord(
         /** A client acquired the reserved lock with a {@link Request.TakeUp}. */
         TAKEN_UP(9, "taken up"),
         REPLACED(10, "overwritten with another value"),
-        /** The client could not renew its lease, and closed the session without waiting for its expiry. */
+        /**
+         * The client could not renew its lease, and closed the session without waiting for its
+         * expiry.
+         */
         GAVE_UP(11, "holder gave up its lease");
 
         private final int code;

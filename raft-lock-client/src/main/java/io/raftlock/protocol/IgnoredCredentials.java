@@ -10,7 +10,8 @@ import java.util.Optional;
  */
 public final class IgnoredCredentials {
     /**
-     * The request that asks who the caller is. Send it to the leader, over a connection with a login or a client certificate.
+     * The request that asks who the caller is. Send it to the leader, over a connection with a
+     * login or a client certificate.
      */
     public static final Request QUESTION = new Request.DescribeCaller("");
 

@@ -10,7 +10,8 @@ import java.util.List;
  * @param waitsPerKeepAlive the maximum number of queued acquires that one keep-alive asks about
  * @param recallsPerKeepAlive the maximum number of recalls that the response to a keep-alive
  *     repeats
- * @param deferredTries the maximum number of non-waiting acquires that the leader holds back while it recalls their locks from the clients that cache them
+ * @param deferredTries the maximum number of non-waiting acquires that the leader holds back while
+ *     it recalls their locks from the clients that cache them
  * @param expiries the maximum number of session and hold expiries that the leader has in flight
  * @param cachedLocks the maximum number of locks that one client caches
  */

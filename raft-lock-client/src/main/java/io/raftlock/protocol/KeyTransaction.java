@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The lock operations of one Redis command or script. A <em>key</em> is a hold that has a value and no session. All tests see the locks as they are before the first step. Since version 3.
+ * The lock operations of one Redis command or script. A <em>key</em> is a hold that has a value and
+ * no session. All tests see the locks as they are before the first step. Since version 3.
  *
  * @param keys distinct names, to which tests and steps refer by index
  * @param steps the guarded changes; at most one may apply to each name
@@ -51,7 +52,8 @@ public record KeyTransaction(
     }
 
     /**
-     * Returns the names that the transaction tries to {@linkplain Action#TAKE take}. A key is created only if its name is free and the step's guard is satisfied.
+     * Returns the names that the transaction tries to {@linkplain Action#TAKE take}. A key is
+     * created only if its name is free and the step's guard is satisfied.
      */
     public List<LockName> taken() {
         List<LockName> taken = new ArrayList<>(1);
@@ -126,7 +128,10 @@ public record KeyTransaction(
         }
     }
 
-    /** The condition of a step, as bit masks of the tests that must be true and of those that must be false. Bit 0 is the first test. */
+    /**
+     * The condition of a step, as bit masks of the tests that must be true and of those that must
+     * be false. Bit 0 is the first test.
+     */
     public record Guard(long ifTrue, long ifFalse) {
         public static final Guard ALWAYS = new Guard(0, 0);
 

@@ -16,7 +16,10 @@ public final class KindTable<K extends Enum<K>> {
     private final List<@Nullable K> byCode = new ArrayList<>(Collections.nCopies(CODE_COUNT, null));
     private final IdentityHashMap<Class<?>, K> byType = new IdentityHashMap<>();
 
-    /** Indexes the kinds. If several kinds share a record class, that class maps to the first of them. */
+    /**
+     * Indexes the kinds. If several kinds share a record class, that class maps to the first of
+     * them.
+     */
     public KindTable(K[] kinds, ToIntFunction<K> code, Function<K, Class<?>> type) {
         for (K kind : kinds) {
             if (byCode.set(code.applyAsInt(kind), kind) != null) {

@@ -6,7 +6,8 @@ import java.nio.charset.StandardCharsets;
  * The name of a lock: 1 to 512 bytes of UTF-8 without control characters. Names are compared
  * without normalization: two encodings of one accented letter are two names.
  *
- * <p>Names are {@link Comparable} so that hash maps stay fast even if clients choose thousands of names with the same hash code.
+ * <p>Names are {@link Comparable} so that hash maps stay fast even if clients choose thousands of
+ * names with the same hash code.
  */
 public record LockName(String value) implements Comparable<LockName> {
     private static final int MAX_BYTES_PER_CHAR = 3;

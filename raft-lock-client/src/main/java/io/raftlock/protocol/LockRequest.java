@@ -7,7 +7,8 @@ import java.util.List;
  * The arguments of an acquire, carried from the client's call to the replicated state. New options
  * belong in {@link ExtraTerm}.
  *
- * @param owner identifies the thread or {@code LockGrant} that is to hold the lock, within its session
+ * @param owner identifies the thread or {@code LockGrant} that is to hold the lock, within its
+ *     session
  * @param maxHoldMillis the hold's time limit; 0 for none
  * @param metadata shown to anyone who asks for the holder of the lock
  */
@@ -57,13 +58,18 @@ public record LockRequest(
     }
 
     /**
-     * Returns a copy that keeps the minimum hold time of the detached lock that it acquires. Only for a {@link Request.TakeUp}. Such a request never waits, so its untimed flag is reused for this option; older clients never set the flag there.
+     * Returns a copy that keeps the minimum hold time of the detached lock that it acquires. Only
+     * for a {@link Request.TakeUp}. Such a request never waits, so its untimed flag is reused for
+     * this option; older clients never set the flag there.
      */
     public LockRequest keepingMinHold() {
         return withUntimed(true);
     }
 
-    /** Whether this request, in a {@link Request.TakeUp}, keeps the minimum hold time of the detached lock. */
+    /**
+     * Whether this request, in a {@link Request.TakeUp}, keeps the minimum hold time of the
+     * detached lock.
+     */
     public boolean keepsMinHold() {
         return terms.isUntimed();
     }

@@ -10,8 +10,9 @@ public sealed interface MembershipChange {
     record Remove(String id) implements MembershipChange {}
 
     /**
-     * The member {@code id} is replaced by the node {@code by}, which has an empty disk. The new node may have the same id and addresses
-     * as the old member, provided that member has lost its disk.
+     * The member {@code id} is replaced by the node {@code by}, which has an empty disk. The new
+     * node may have the same id and addresses as the old member, provided that member has lost its
+     * disk.
      */
     record Replace(String id, MemberAddresses by) implements MembershipChange {}
 

@@ -5,8 +5,9 @@ public final class OneLine {
     private OneLine() {}
 
     /**
-     * Returns the text with an escape in place of each character that could break the line, reorder its text or be invisible: controls, format characters such as the bidirectional ones, line and
-     * paragraph separators, and code points that are not characters.
+     * Returns the text with an escape in place of each character that could break the line, reorder
+     * its text or be invisible: controls, format characters such as the bidirectional ones, line
+     * and paragraph separators, and code points that are not characters.
      */
     public static String of(String text) {
         StringBuilder line = new StringBuilder(text.length());

@@ -8,7 +8,8 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The optional fields at the end of a frame, since protocol version 2. Each has a number (1 byte), a length (2 bytes) and a value. Field numbers are positive and in ascending order.
+ * The optional fields at the end of a frame, since protocol version 2. Each has a number (1 byte),
+ * a length (2 bytes) and a value. Field numbers are positive and in ascending order.
  *
  * @param membersField field 1: in a request, the membership version that the client knows; in a
  *     response, the members; null if absent
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param recallField field 3: data about cached locks, encoded by {@link RecallCodec}; null if
  *     absent
  * @param extras the known fields numbered {@link #FIRST_MUST_UNDERSTAND} or higher
- * @param firstUnsupported the number of the first field that the reader neither knows nor may skip, or 0
+ * @param firstUnsupported the number of the first field that the reader neither knows nor may skip,
+ *     or 0
  */
 record OptionalFields(
         @Nullable ByteBuf membersField,
@@ -24,7 +26,10 @@ record OptionalFields(
         @Nullable ByteBuf recallField,
         ExtraTerms extras,
         int firstUnsupported) {
-    /** A reader skips unknown fields below this number, but must understand any field from this number on. */
+    /**
+     * A reader skips unknown fields below this number, but must understand any field from this
+     * number on.
+     */
     private static final int FIRST_MUST_UNDERSTAND = 128;
 
     private static final OptionalFields NONE =

@@ -9,7 +9,8 @@ public final class ProtocolLimits {
     public static final int NEWEST_VERSION = 4;
 
     /**
-     * The only lock group. Each request names its group, so that locks can be spread over several groups later.
+     * The only lock group. Each request names its group, so that locks can be spread over several
+     * groups later.
      */
     public static final int DEFAULT_GROUP = 0;
 
@@ -61,7 +62,8 @@ public final class ProtocolLimits {
     public static final long MAX_HOLD_MILLIS = 3_650L * 24 * 60 * 60 * 1000;
 
     /**
-     * The time allowed for a holder to stop after a forced release, before its successor starts. It runs from the end of the revocation grace period to the next grant. Part of the log format.
+     * The time allowed for a holder to stop after a forced release, before its successor starts. It
+     * runs from the end of the revocation grace period to the next grant. Part of the log format.
      */
     public static final long FORCED_STOP_MILLIS = 500;
 

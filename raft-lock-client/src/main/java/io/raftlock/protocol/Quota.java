@@ -3,7 +3,8 @@ package io.raftlock.protocol;
 /**
  * A limit on a resource, for a client or for the locks under a prefix.
  *
- * @param name the client or prefix. An empty client name sets the default for each client without a quota of its own; an empty prefix covers all locks together
+ * @param name the client or prefix. An empty client name sets the default for each client without a
+ *     quota of its own; an empty prefix covers all locks together
  * @param most the limit: at least 0, or {@link #UNLIMITED}
  */
 public record Quota(Scope scope, String name, Resource resource, int most) {

@@ -6,7 +6,10 @@ import io.netty.buffer.ByteBuf;
 
 import java.util.List;
 
-/** Encodes and decodes {@linkplain OptionalFields optional field} 3, which carries data about cached locks and {@linkplain Response.Recall recalls}. */
+/**
+ * Encodes and decodes {@linkplain OptionalFields optional field} 3, which carries data about cached
+ * locks and {@linkplain Response.Recall recalls}.
+ */
 final class RecallCodec {
     static final int FIELD_NUMBER = 3;
 
@@ -56,7 +59,9 @@ final class RecallCodec {
         } else if (response instanceof Response.KeptAlive keptAlive
                 && !keptAlive.recalled().isEmpty()) {
             OptionalFields.append(
-                    out, FIELD_NUMBER, () -> WIRE.writeList(out, keptAlive.recalled(), WIRE::write));
+                    out,
+                    FIELD_NUMBER,
+                    () -> WIRE.writeList(out, keptAlive.recalled(), WIRE::write));
         } else if (response instanceof Response.LockHeld lockHeld && lockHeld.isCached()) {
             OptionalFields.append(out, FIELD_NUMBER, () -> out.writeLong(lockHeld.lastToken()));
         } else if (response instanceof Response.LockDetails lock

@@ -27,7 +27,8 @@ public sealed interface Request {
             implements Request {}
 
     /**
-     * Attaches this connection to the session: from now on the connection acts for the session and receives the session's pushes (messages that a node sends without a request).
+     * Attaches this connection to the session: from now on the connection acts for the session and
+     * receives the session's pushes (messages that a node sends without a request).
      */
     record Attach(SessionId session, SessionSecret secret) implements Request {}
 
@@ -46,7 +47,7 @@ public sealed interface Request {
     /**
      * Keeps the session alive, and asks for the state of the acquires that the client believes to
      * be queued. If a pushed grant is lost, the client thus still learns of it.
-     * 
+     *
      * @param pending the request numbers of those acquires
      */
     record KeepAlive(SessionId session, List<Long> pending) implements Request {
@@ -201,7 +202,8 @@ public sealed interface Request {
     }
 
     /**
-     * Detaches the hold of a mutex from its session. The lock stays reserved until a {@link TakeUp} presents the secret, or the reservation expires. Since version 2.
+     * Detaches the hold of a mutex from its session. The lock stays reserved until a {@link TakeUp}
+     * presents the secret, or the reservation expires. Since version 2.
      *
      * @param reservedMillis the duration, counted from when the request takes effect
      * @param secret the secret that the {@link TakeUp} must present; must not be 0
@@ -223,7 +225,8 @@ public sealed interface Request {
     }
 
     /**
-     * Takes up a reservation: acquires a lock that was detached with {@link DetachHold}. Since version 2.
+     * Takes up a reservation: acquires a lock that was detached with {@link DetachHold}. Since
+     * version 2.
      *
      * @param token the token of the hold that was detached
      * @param secret the secret with which it was detached
@@ -516,7 +519,9 @@ public sealed interface Request {
     record DescribeProgress() implements Request {}
 
     /**
-     * Reports that the HTTP caller on this connection has stopped waiting for an acquire. The acquire keeps its place in the queue, so that a retry can resume it. Since version 4. Internal, not public API.
+     * Reports that the HTTP caller on this connection has stopped waiting for an acquire. The
+     * acquire keeps its place in the queue, so that a retry can resume it. Since version 4.
+     * Internal, not public API.
      */
     record CallerLeft(SessionId session, long acquireNumber) implements Request {}
 
@@ -576,9 +581,9 @@ public sealed interface Request {
     }
 
     /**
-     * A {@link Transact} whose sender guarantees that no earlier attempt has taken effect. If the transaction would
-     * change nothing, the leader may answer without writing to the log. Since version 4. Internal,
-     * not public API.
+     * A {@link Transact} whose sender guarantees that no earlier attempt has taken effect. If the
+     * transaction would change nothing, the leader may answer without writing to the log. Since
+     * version 4. Internal, not public API.
      */
     record FirstAttempt(Transact request) implements Request {}
 

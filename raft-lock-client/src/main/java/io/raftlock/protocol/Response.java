@@ -13,7 +13,9 @@ import java.util.List;
  */
 public sealed interface Response {
 
-    /** Answers a {@link Request.Hello} with the protocol version that both sides use from now on. */
+    /**
+     * Answers a {@link Request.Hello} with the protocol version that both sides use from now on.
+     */
     record Welcome(int version, String nodeId) implements Response {}
 
     /** The session is open, and this connection is attached to it. */
@@ -24,10 +26,12 @@ public sealed interface Response {
     record SessionClosed() implements Response {}
 
     /**
-     * Confirms that the session's TTL is renewed, counted from when the keep-alive was sent. This is safe because the leader confirmed its leadership after receiving the keep-alive.
+     * Confirms that the session's TTL is renewed, counted from when the keep-alive was sent. This
+     * is safe because the leader confirmed its leadership after receiving the keep-alive.
      *
      * @param grants the grants of the acquires that the keep-alive asked about
-     * @param gone the request numbers of the queried acquires that have ended, were cancelled or were never seen. Forcibly released holds are included even if they were not queried
+     * @param gone the request numbers of the queried acquires that have ended, were cancelled or
+     *     were never seen. Forcibly released holds are included even if they were not queried
      * @param recalled the recalls of current holds, repeated in case a push was lost. Since version
      *     2
      */

@@ -17,7 +17,8 @@ public record StoredSummary(
         /** The number of permits that a resize has set. */
         SEMAPHORE(2),
         /**
-         * A mutex that stays unavailable without a holder, because its hold was detached or its minimum hold time has not passed.
+         * A mutex that stays unavailable without a holder, because its hold was detached or its
+         * minimum hold time has not passed.
          */
         RESERVATION(3);
 

@@ -231,7 +231,9 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * Returns no issuers, so that the peer presents whichever certificate it has. Given a list of issuers, the peer would withhold a certificate from another CA, and neither side could report the real problem.
+     * Returns no issuers, so that the peer presents whichever certificate it has. Given a list of
+     * issuers, the peer would withhold a certificate from another CA, and neither side could report
+     * the real problem.
      */
     @Override
     public X509Certificate[] getAcceptedIssuers() {

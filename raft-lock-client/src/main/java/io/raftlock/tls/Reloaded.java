@@ -45,8 +45,8 @@ public final class Reloaded<T> implements Supplier<T> {
      * Reads the files.
      *
      * @param read throws an {@link IllegalArgumentException} if they cannot be used
-     * @param reloader reloads the value from changed files, given the value in use; throws as {@code
-     *     read} does
+     * @param reloader reloads the value from changed files, given the value in use; throws as
+     *     {@code read} does
      */
     public Reloaded(List<Path> files, Supplier<T> read, UnaryOperator<T> reloader) {
         this(files, List.of(), read, reloader);
@@ -81,15 +81,18 @@ public final class Reloaded<T> implements Supplier<T> {
         return value;
     }
 
-    /** Whether changed files have been refused: the same contents failed to load twice in a row, so the previous value is still in use. */
+    /**
+     * Whether changed files have been refused: the same contents failed to load twice in a row, so
+     * the previous value is still in use.
+     */
     public boolean isRefused() {
         return isRefused;
     }
 
     /**
-     * Looks for changes in the files, and reloads the value if there are any. Warns only when the same contents fail twice in
-     * a row, because the files are rarely all replaced at once. Rejected files are retried on every
-     * call, since a certificate may have become valid.
+     * Looks for changes in the files, and reloads the value if there are any. Warns only when the
+     * same contents fail twice in a row, because the files are rarely all replaced at once.
+     * Rejected files are retried on every call, since a certificate may have become valid.
      */
     public synchronized void look() {
         Object[] currentContents = contents();

@@ -9,14 +9,18 @@ import java.util.stream.Stream;
 
 /**
  * Verifies host names with an underscore, which the JDK rejects whatever the certificate says. Only
- * DNS alternative names count, and a wildcard must be the entire first label, followed by at least two more labels.
+ * DNS alternative names count, and a wildcard must be the entire first label, followed by at least
+ * two more labels.
  */
 final class UnderscoreHosts {
     private static final int DNS_NAME = 2;
 
     private UnderscoreHosts() {}
 
-    /** Whether the host is a name with an underscore. IPv6 addresses are excluded, although their zone id may contain one. */
+    /**
+     * Whether the host is a name with an underscore. IPv6 addresses are excluded, although their
+     * zone id may contain one.
+     */
     static boolean appliesTo(@Nullable String host) {
         return host != null && host.contains("_") && !host.contains(":");
     }
@@ -29,7 +33,9 @@ final class UnderscoreHosts {
                 .filter(name -> name.get(0).equals(DNS_NAME))
                 .map(name -> String.valueOf(name.get(1)))
                 .noneMatch(
-                        name -> name.equalsIgnoreCase(exactName) || name.equalsIgnoreCase(wildcardName))) {
+                        name ->
+                                name.equalsIgnoreCase(exactName)
+                                        || name.equalsIgnoreCase(wildcardName))) {
             throw new CertificateException("no subject alternative name matches " + host);
         }
     }

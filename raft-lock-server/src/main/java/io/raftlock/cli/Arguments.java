@@ -19,8 +19,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Decodes the command line independently of the locale, unlike the JVM. Arguments
- * are decoded as UTF-8, and each invalid byte is kept as a lone surrogate, as Python does. {@link #name} then rejects such bytes, and {@link #path} restores them.
+ * Decodes the command line independently of the locale, unlike the JVM. Arguments are decoded as
+ * UTF-8, and each invalid byte is kept as a lone surrogate, as Python does. {@link #name} then
+ * rejects such bytes, and {@link #path} restores them.
  */
 final class Arguments {
     /** An invalid byte {@code b} is kept as the surrogate {@code ESCAPE + b}. */

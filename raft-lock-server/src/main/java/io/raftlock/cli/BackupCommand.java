@@ -107,7 +107,8 @@ final class BackupCommand implements Callable<Integer> {
 
     /** Writes the backup only once it is complete, because the download may have to restart. */
     private int backUpToStandardOutput() throws IOException, InterruptedException {
-        StandardStreams.refuseTerminal(/* descriptor= */ 1, "redirect the output, or specify a file");
+        StandardStreams.refuseTerminal(
+                /* descriptor= */ 1, "redirect the output, or specify a file");
         try (FileChannel spool = StandardStreams.spoolFile()) {
             Backup backup = download(spool);
             Channels.newInputStream(spool.position(0)).transferTo(StandardOutput.stream());

@@ -98,7 +98,8 @@ final class CertsCommand implements Callable<Integer> {
             output.printIfJson(jsonResult);
         } catch (IOException failure) {
             throw new CommandException(
-                    ExitCode.CANNOT_START, "%s cannot be written: %s".formatted(directory, failure));
+                    ExitCode.CANNOT_START,
+                    "%s cannot be written: %s".formatted(directory, failure));
         }
         return ExitCode.OK;
     }
@@ -133,15 +134,18 @@ final class CertsCommand implements Callable<Integer> {
                 loadOrCreateAuthority(directory, notBefore, now.plus(Duration.ofDays(MAX_DAYS)));
         for (Map.Entry<String, String> node : nodes.entrySet()) {
             String id = node.getKey();
-            write(directory, id, authority.node(id, parseHosts(node.getValue()), notBefore, notAfter));
+            write(
+                    directory,
+                    id,
+                    authority.node(id, parseHosts(node.getValue()), notBefore, notAfter));
         }
         for (String client : clients) {
             write(directory, client, authority.client(client, notBefore, notAfter));
         }
     }
 
-    private TrialAuthority loadOrCreateAuthority(Path directory, Instant notBefore, Instant notAfter)
-            throws IOException {
+    private TrialAuthority loadOrCreateAuthority(
+            Path directory, Instant notBefore, Instant notAfter) throws IOException {
         Path certificate = directory.resolve("ca.pem");
         Path key = directory.resolve("ca.key");
         if (Files.exists(certificate)) {

@@ -39,7 +39,10 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
                 : Optional.empty();
     }
 
-    /** Whether a member rejoins with a new disk, in which case the membership looks the same before and after the change. */
+    /**
+     * Whether a member rejoins with a new disk, in which case the membership looks the same before
+     * and after the change.
+     */
     private boolean replacesDisk() {
         return change instanceof MembershipChange.Replace replace
                 && replace.id().equals(replace.by().id());
@@ -48,9 +51,8 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
     /** Returns the action that the operator must take once the change has begun, if any. */
     Optional<String> operatorAction() {
         if (replacesDisk()) {
-            return intendedVoter().map(
-                            member ->
-                                    "start %s with an empty data directory".formatted(member.id()));
+            return intendedVoter()
+                    .map(member -> "start %s with an empty data directory".formatted(member.id()));
         }
         return change instanceof MembershipChange.Update update
                 ? Optional.of(
@@ -90,7 +92,10 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
         return hasIntendedVoter(members) && removedMember().flatMap(members::stateOf).isEmpty();
     }
 
-    /** Whether {@link #intendedVoter}, if there is one, is a voter and has no other membership entry. */
+    /**
+     * Whether {@link #intendedVoter}, if there is one, is a voter and has no other membership
+     * entry.
+     */
     boolean hasIntendedVoter(ReplicatedMembers members) {
         return intendedVoter().isEmpty()
                 || members.entriesOf(intendedVoter().get().id())

@@ -42,10 +42,12 @@ final class ChangeOptions {
         String secret = connectionOptions.adminSecret(user);
 
         try (StatusProbe probe = new StatusProbe(connectionOptions.calls(user))) {
-            MemberSearch.Result initialState = new MemberSearch(probe).find(connectionOptions.resolve());
+            MemberSearch.Result initialState =
+                    new MemberSearch(probe).find(connectionOptions.resolve());
             ChangeGoal goal =
                     new ChangeGoal(change.apply(initialState.members()), initialState.members());
-            return new MembershipChangeRunner(probe, goal, output).run(initialState.report(), secret, wait);
+            return new MembershipChangeRunner(probe, goal, output)
+                    .run(initialState.report(), secret, wait);
         }
     }
 }

@@ -37,11 +37,14 @@ import java.util.stream.Collectors;
         footer = "  raft-lock check n2 --wait 60s")
 final class CheckCommand implements Callable<Integer> {
     /**
-     * The time between status reports. It gives a healthy node time to reach the applied index that the leader had in the previous report.
+     * The time between status reports. It gives a healthy node time to reach the applied index that
+     * the leader had in the previous report.
      */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** The minimum time between progress lines, which would otherwise appear for each applied entry. */
+    /**
+     * The minimum time between progress lines, which would otherwise appear for each applied entry.
+     */
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
     @Spec private @Nullable CommandSpec spec;
@@ -81,10 +84,13 @@ final class CheckCommand implements Callable<Integer> {
             while (true) {
                 Thread.sleep(POLL_INTERVAL.toMillis());
                 StatusReport currentReport = probe.ask(endpoints);
-                Optional<String> obstacle = new Redundancy(previousReport, currentReport).obstacle(findNode(currentReport));
+                Optional<String> obstacle =
+                        new Redundancy(previousReport, currentReport)
+                                .obstacle(findNode(currentReport));
                 boolean hasTimedOut = System.nanoTime() - startNanos >= wait.toNanos();
                 if (obstacle.isEmpty() || hasTimedOut) {
-                    currentReport.health()
+                    currentReport
+                            .health()
                             .flatMap(ClusterHealth::unavailability)
                             .ifPresent(
                                     why ->

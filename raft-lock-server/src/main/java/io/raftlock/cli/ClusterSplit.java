@@ -40,7 +40,8 @@ record ClusterSplit(List<List<NodeAnswer.Up>> clusters) {
 
     private static Optional<ClusterSplit> findByLeaders(List<NodeAnswer.Up> nodes) {
         for (NodeAnswer.Up leader : nodes) {
-            if (leader.claimsLeadership() && nodes.stream().anyMatch(node -> isInOtherCluster(node, leader))) {
+            if (leader.claimsLeadership()
+                    && nodes.stream().anyMatch(node -> isInOtherCluster(node, leader))) {
                 Map<Boolean, List<NodeAnswer.Up>> byFollowsLeader =
                         nodes.stream()
                                 .collect(Collectors.partitioningBy(node -> follows(node, leader)));
@@ -58,7 +59,10 @@ record ClusterSplit(List<List<NodeAnswer.Up>> clusters) {
         return node.name().equals(leader.name()) || node.status().leaderId().equals(leader.name());
     }
 
-    /** Whether the node belongs to a different cluster than the leader, for cases in which one of them reports no cluster id. */
+    /**
+     * Whether the node belongs to a different cluster than the leader, for cases in which one of
+     * them reports no cluster id.
+     */
     private static boolean isInOtherCluster(NodeAnswer.Up node, NodeAnswer.Up leader) {
         if (follows(node, leader)
                 || !(node.clusterId().isEmpty() || leader.clusterId().isEmpty())) {
@@ -79,7 +83,8 @@ record ClusterSplit(List<List<NodeAnswer.Up>> clusters) {
     }
 
     /** Whether the node is a voter according to the observer's log; empty if unknown. */
-    private static Optional<Boolean> isVoterAccordingTo(NodeAnswer.Up node, NodeAnswer.Up observer) {
+    private static Optional<Boolean> isVoterAccordingTo(
+            NodeAnswer.Up node, NodeAnswer.Up observer) {
         return observer.members()
                 .map(Members::addresses)
                 .filter(voters -> !node.raftAddress().isEmpty())
@@ -92,7 +97,9 @@ record ClusterSplit(List<List<NodeAnswer.Up>> clusters) {
                         + " stop the nodes of all but one, or correct the addresses if the clusters are meant to be separate")
                 .formatted(
                         clusters.size(),
-                        clusters.stream().map(ClusterSplit::text).collect(Collectors.joining("; ")));
+                        clusters.stream()
+                                .map(ClusterSplit::text)
+                                .collect(Collectors.joining("; ")));
     }
 
     private static String text(List<NodeAnswer.Up> cluster) {
@@ -105,6 +112,9 @@ record ClusterSplit(List<List<NodeAnswer.Up>> clusters) {
 
     /** Returns the id of the cluster, if any of its nodes reports it. */
     static Optional<String> id(List<NodeAnswer.Up> cluster) {
-        return cluster.stream().map(NodeAnswer.Up::clusterId).filter(id -> !id.isEmpty()).findFirst();
+        return cluster.stream()
+                .map(NodeAnswer.Up::clusterId)
+                .filter(id -> !id.isEmpty())
+                .findFirst();
     }
 }

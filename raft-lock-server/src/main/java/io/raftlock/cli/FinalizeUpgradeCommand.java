@@ -6,7 +6,10 @@ import io.raftlock.server.ExitCode;
 
 import picocli.CommandLine.Command;
 
-/** Switches the cluster to the newest log format, after an upgrade in which the {@code hold-format} setting kept the old format to allow a rollback. */
+/**
+ * Switches the cluster to the newest log format, after an upgrade in which the {@code hold-format}
+ * setting kept the old format to allow a rollback.
+ */
 @Command(
         name = "finalize-upgrade",
         description = {

@@ -34,7 +34,8 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * Options and steps shared by {@code restore} and {@code recover}, which <em>found</em> (create) a new cluster to replace a lost one.
+ * Options and steps shared by {@code restore} and {@code recover}, which <em>found</em> (create) a
+ * new cluster to replace a lost one.
  */
 final class FoundingOptions {
     private static final Duration MAX_GRACE = Duration.ofDays(30);
@@ -95,7 +96,8 @@ final class FoundingOptions {
     /**
      * Probes the other members, and warns about those that do not respond.
      *
-     * @throws CommandException if a member is running, because both clusters would grant the same locks
+     * @throws CommandException if a member is running, because both clusters would grant the same
+     *     locks
      */
     void requireNoneRunning(NodeConfig config, Output output) throws NodeStartException {
         Census census = GroupSetup.census(config);
@@ -106,7 +108,8 @@ final class FoundingOptions {
     /**
      * Probes the backup's members whose addresses are not in the configuration.
      *
-     * @throws CommandException if one of these members is running */
+     * @throws CommandException if one of these members is running
+     */
     void requireNoneRunning(NodeConfig config, Snapshot backup, Output output)
             throws NodeStartException {
         List<String> configuredAddresses =
@@ -143,7 +146,10 @@ final class FoundingOptions {
         output.err().flush();
     }
 
-/** Throws a {@link CommandException} if the census, the result of probing the members, shows that a node is running or, without {@code --ignore-unresponsive}, may be running. */
+    /**
+     * Throws a {@link CommandException} if the census, the result of probing the members, shows
+     * that a node is running or, without {@code --ignore-unresponsive}, may be running.
+     */
     void requireNoneRunning(NodeConfig config, Census census) {
         if (!census.running().isEmpty()) {
             throw new CommandException(
@@ -173,7 +179,10 @@ final class FoundingOptions {
         }
     }
 
-    /** Returns the restore grace period: how long the new cluster grants nothing, so that the leases of the lost cluster can expire. */
+    /**
+     * Returns the restore grace period: how long the new cluster grants nothing, so that the leases
+     * of the lost cluster can expire.
+     */
     long graceMillis(Founder founder, SurvivingState survivingState) throws NodeStartException {
         Duration minimum = Duration.ofMillis(founder.graceMillis(survivingState.state()));
         if (grace != null && (grace.compareTo(minimum) < 0 || grace.compareTo(MAX_GRACE) > 0)) {
@@ -219,7 +228,10 @@ final class FoundingOptions {
                 tokenFloor == null ? OptionalLong.empty() : OptionalLong.of(tokenFloor));
     }
 
-    /** Tells the user if the {@link Founder} has completed an interrupted earlier attempt. Returns true in that case, since nothing is left to do. */
+    /**
+     * Tells the user if the {@link Founder} has completed an interrupted earlier attempt. Returns
+     * true in that case, since nothing is left to do.
+     */
     static boolean reportIfResumed(ServerConfig config, Founder founder, Output output) {
         if (founder.wasInterrupted()) {
             output.messageWriter()

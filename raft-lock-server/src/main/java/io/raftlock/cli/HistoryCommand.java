@@ -114,7 +114,8 @@ final class HistoryCommand extends LeaderCommand {
                 name == null
                         ? requireMaxBytes("--prefix", namePrefix, ProtocolLimits.MAX_NAME_BYTES)
                         : name,
-                /* isPrefix= */ name == null, sinceMillis,
+                /* isPrefix= */ name == null,
+                sinceMillis,
                 untilMillis,
                 requireMaxBytes("--client", client, ProtocolLimits.MAX_METADATA_BYTES),
                 token == null ? 0 : token,

@@ -122,7 +122,8 @@ final class HolderCommand implements Callable<Integer> {
     }
 
     /**
-     * Prints the state of a name that has no holders. A latch is not reported as free, because its name cannot be locked.
+     * Prints the state of a name that has no holders. A latch is not reported as free, because its
+     * name cannot be locked.
      */
     private void showUnheld(PrintWriter out) throws InterruptedException {
         try (LeaderCalls leader = cluster.openLeaderCalls()) {

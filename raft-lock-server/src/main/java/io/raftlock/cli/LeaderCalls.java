@@ -28,18 +28,20 @@ final class LeaderCalls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderCalls.class);
 
     /**
-     * How long to search for the leader. This covers an election, plus the time that the leader takes to find the node named in a
-     * membership change.
+     * How long to search for the leader. This covers an election, plus the time that the leader
+     * takes to find the node named in a membership change.
      */
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration OTHER_NODES_TIMEOUT = Duration.ofSeconds(2);
-    private static final NodeCalls.Timeouts DEFAULT_TIMEOUTS = NodeCalls.Timeouts.of(ANSWER_TIMEOUT);
+    private static final NodeCalls.Timeouts DEFAULT_TIMEOUTS =
+            NodeCalls.Timeouts.of(ANSWER_TIMEOUT);
 
     /**
-     * The timeouts for the first attempt at a configured node while others remain untried. The timeout for the node's greeting is short, because a
-     * paused node accepts connections but never responds.
+     * The timeouts for the first attempt at a configured node while others remain untried. The
+     * timeout for the node's greeting is short, because a paused node accepts connections but never
+     * responds.
      */
     private static final NodeCalls.Timeouts FIRST_ATTEMPT_TIMEOUTS =
             new NodeCalls.Timeouts(Duration.ofSeconds(2), ANSWER_TIMEOUT);
@@ -89,7 +91,10 @@ final class LeaderCalls implements AutoCloseable {
                                 && nodes.contains(node)
                                 && !triedNodes.containsAll(nodes);
                 Response answer =
-                        send(node, request, usesShortTimeout ? FIRST_ATTEMPT_TIMEOUTS : DEFAULT_TIMEOUTS);
+                        send(
+                                node,
+                                request,
+                                usesShortTimeout ? FIRST_ATTEMPT_TIMEOUTS : DEFAULT_TIMEOUTS);
                 if (answer instanceof Response.NotLeader notLeader) {
                     search.recordNotLeader(node, notLeader.leaderAddress());
                 } else if (answer instanceof Response.Unknown unknown) {
@@ -139,7 +144,9 @@ final class LeaderCalls implements AutoCloseable {
                         .filter(not(unresponsiveNodes::contains))
                         .toList();
         List<CompletableFuture<Response>> pending =
-                others.stream().map(node -> calls.send(node, request, OTHER_NODES_TIMEOUT)).toList();
+                others.stream()
+                        .map(node -> calls.send(node, request, OTHER_NODES_TIMEOUT))
+                        .toList();
         List<Response> responses = new ArrayList<>();
         for (int index = 0; index < others.size(); index++) {
             try {

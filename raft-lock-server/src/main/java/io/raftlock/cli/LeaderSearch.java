@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 
 /**
  * Chooses which node to try next in a search for the leader, and when. If the leader's advertised
- * address is unreachable, the configured addresses are tried in quick succession, because one of them may be a load balancer that eventually picks the leader. For use by one thread.
+ * address is unreachable, the configured addresses are tried in quick succession, because one of
+ * them may be a load balancer that eventually picks the leader. For use by one thread.
  */
 final class LeaderSearch {
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -34,7 +35,10 @@ final class LeaderSearch {
     /** The addresses that did not answer, with the time at which to try each again. */
     private final Map<HostPort, Long> retryAtNanos = new HashMap<>();
 
-    /** The leader's address from the latest redirect, if that address is not in {@link #nodes}; otherwise null. */
+    /**
+     * The leader's address from the latest redirect, if that address is not in {@link #nodes};
+     * otherwise null.
+     */
     private @Nullable HostPort unlistedLeader;
 
     private int shortPauseCount;

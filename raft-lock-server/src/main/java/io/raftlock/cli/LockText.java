@@ -26,7 +26,9 @@ final class LockText {
                 + PrintableText.quoted(client.host());
     }
 
-    /** Whether the party (a holder or waiter) is a reservation, which is a hold without a session. */
+    /**
+     * Whether the party (a holder or waiter) is a reservation, which is a hold without a session.
+     */
     static boolean isReservation(LockParty party) {
         return party.session().value() == 0;
     }
@@ -47,7 +49,8 @@ final class LockText {
     }
 
     /** Formats how long the party has held or waited for the lock; {@link #NONE} if unknown. */
-    static String age(LockParty party, long clockMillis) { return party.sinceMillis() == 0 ? NONE : duration(clockMillis - party.sinceMillis());
+    static String age(LockParty party, long clockMillis) {
+        return party.sinceMillis() == 0 ? NONE : duration(clockMillis - party.sinceMillis());
     }
 
     /** Formats the time remaining until the hold's time limit; {@link #NONE} if it has no limit. */

@@ -20,10 +20,13 @@ import java.util.stream.Collectors;
 /**
  * The leader's view of one lock at cluster time {@code clockMillis}.
  *
- * @param stored the latches, resized semaphores and reservations with the lock's name; filled only by {@link #fetchWithStoredState}, and only if the lock is free
+ * @param stored the latches, resized semaphores and reservations with the lock's name; filled only
+ *     by {@link #fetchWithStoredState}, and only if the lock is free
  */
 record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<StoredSummary> stored) {
-    /** Like {@link #fetch}, but distinguishes a latch or a resized semaphore from an unused name. */
+    /**
+     * Like {@link #fetch}, but distinguishes a latch or a resized semaphore from an unused name.
+     */
     static LockView fetchWithStoredState(LeaderCalls leader, String secret, String lockName)
             throws InterruptedException {
         LockView view = fetch(leader, secret, lockName);

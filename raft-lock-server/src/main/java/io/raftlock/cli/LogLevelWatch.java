@@ -27,7 +27,9 @@ import java.util.concurrent.TimeUnit;
 final class LogLevelWatch {
     private static final long INTERVAL_SECONDS = 2;
 
-    /** How much of the file is compared to detect a change. Any valid configuration file is smaller. */
+    /**
+     * How much of the file is compared to detect a change. Any valid configuration file is smaller.
+     */
     private static final int MAX_COMPARED_BYTES = 2 << 20;
 
     private final @Nullable Path file;

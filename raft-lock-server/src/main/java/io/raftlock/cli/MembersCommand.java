@@ -76,8 +76,7 @@ final class MembersCommand {
     int list(@Mixin ConnectionOptions targets, @Mixin Output output) throws InterruptedException {
 
         try (StatusProbe probe = new StatusProbe(targets.calls())) {
-            ReplicatedMembers members =
-                    new MemberSearch(probe).find(targets.resolve()).members();
+            ReplicatedMembers members = new MemberSearch(probe).find(targets.resolve()).members();
             MemberList list = new MemberList(members);
             output.print(list.json(), list.table());
         }

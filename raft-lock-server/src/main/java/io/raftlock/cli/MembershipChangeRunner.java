@@ -15,7 +15,10 @@ import java.util.Optional;
  * so the command can be interrupted and repeated.
  */
 record MembershipChangeRunner(StatusProbe probe, ChangeGoal goal, Output output) {
-    /** The time between status queries. It is short enough to feel responsive, but limits the load on the nodes, which summarize their whole state for a status. */
+    /**
+     * The time between status queries. It is short enough to feel responsive, but limits the load
+     * on the nodes, which summarize their whole state for a status.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**

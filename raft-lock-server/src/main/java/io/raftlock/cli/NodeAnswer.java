@@ -12,7 +12,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** The result of querying one node for its status: {@link Up} if it reported one, otherwise {@link Down}. */
+/**
+ * The result of querying one node for its status: {@link Up} if it reported one, otherwise {@link
+ * Down}.
+ */
 sealed interface NodeAnswer {
 
     /** Returns the endpoint that was queried. */
@@ -37,7 +40,8 @@ sealed interface NodeAnswer {
      * @param membership the node's copy of the replicated membership, with all addresses
      * @param view the node's view of the cluster
      * @param info the node's version and start time
-     * @param progress the node's applied index, whether the cluster can grant locks, and which members are behind
+     * @param progress the node's applied index, whether the cluster can grant locks, and which
+     *     members are behind
      */
     record Up(
             Endpoint endpoint,
@@ -83,7 +87,8 @@ sealed interface NodeAnswer {
         }
 
         /**
-         * Returns the node's latest applied index. Prefers {@code progress}, because the index in {@code status} can be seconds old if the state is large.
+         * Returns the node's latest applied index. Prefers {@code progress}, because the index in
+         * {@code status} can be seconds old if the state is large.
          */
         long appliedIndex() {
             return progress.map(Response.Progress::appliedIndex).orElse(status.appliedIndex());

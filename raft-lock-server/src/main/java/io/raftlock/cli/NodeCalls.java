@@ -31,10 +31,11 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Sends requests to nodes. Each request normally gets its own connection, because an older node
- * closes the connection on an unknown request. Connections are reused only for requests to the leader and for {@link Request.Inspection} requests, which come in long series. Thread-safe.
+ * closes the connection on an unknown request. Connections are reused only for requests to the
+ * leader and for {@link Request.Inspection} requests, which come in long series. Thread-safe.
  */
 final class NodeCalls implements AutoCloseable {
-/** The failure reason for a node whose version does not support the request. */
+    /** The failure reason for a node whose version does not support the request. */
     static final String TOO_OLD = "runs an older version";
 
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
@@ -107,7 +108,10 @@ final class NodeCalls implements AutoCloseable {
         return send(node, request, timeouts, true);
     }
 
-    /** Connects to the node, and tests the connection with a status request. Returns the connection, which the caller must close, or empty if the request fails. */
+    /**
+     * Connects to the node, and tests the connection with a status request. Returns the connection,
+     * which the caller must close, or empty if the request fails.
+     */
     Optional<Connection> connect(HostPort node, Duration timeout) {
         return send(node, new Request.Status(), Timeouts.of(timeout), true)
                 .handle((answer, failure) -> Optional.ofNullable(idleConnections.remove(node)))

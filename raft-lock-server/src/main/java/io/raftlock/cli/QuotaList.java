@@ -64,7 +64,7 @@ record QuotaList(List<QuotaUsage> quotas) {
         return word(quota.scope()) + " " + PrintableText.quoted(quota.name());
     }
 
-/** Whether the quota applies separately to each client that has no such quota of its own. */
+    /** Whether the quota applies separately to each client that has no such quota of its own. */
     private static boolean isPerClient(Quota quota) {
         return quota.scope() == Quota.Scope.CLIENT && quota.name().isEmpty();
     }

@@ -12,11 +12,15 @@ import java.util.Optional;
  * The members according to the Raft log. The log is authoritative; configuration files may differ.
  *
  * @param answers the results of querying the nodes for their status
- * @param addressesInLeaderLog the raft addresses of the members in the leader's log; empty if unknown
- * @param replicated the membership in the replicated state, with ids and client addresses; empty if some nodes run an older version
+ * @param addressesInLeaderLog the raft addresses of the members in the leader's log; empty if
+ *     unknown
+ * @param replicated the membership in the replicated state, with ids and client addresses; empty if
+ *     some nodes run an older version
  */
 record RaftMembership(
-        List<NodeAnswer> answers, List<String> addressesInLeaderLog, Optional<ReplicatedMembers> replicated) {
+        List<NodeAnswer> answers,
+        List<String> addressesInLeaderLog,
+        Optional<ReplicatedMembers> replicated) {
 
     static RaftMembership of(List<NodeAnswer> answers, Optional<Leader> leader) {
         return new RaftMembership(
@@ -45,7 +49,8 @@ record RaftMembership(
         if (replicated.isPresent()) {
             return Optional.of(replicated.get().entryOf(node).isPresent());
         }
-        List<String> members = addressesInLeaderLog.isEmpty() ? membersInLogOf(node) : addressesInLeaderLog;
+        List<String> members =
+                addressesInLeaderLog.isEmpty() ? membersInLogOf(node) : addressesInLeaderLog;
         return members.isEmpty() || node.raftAddress().isEmpty()
                 ? Optional.empty()
                 : Optional.of(members.contains(node.raftAddress()));
@@ -71,7 +76,9 @@ record RaftMembership(
             return List.of();
         }
         List<String> queriedAddresses = answers.stream().map(NodeAnswer::raftAddress).toList();
-        return addressesInLeaderLog.stream().filter(member -> !queriedAddresses.contains(member)).toList();
+        return addressesInLeaderLog.stream()
+                .filter(member -> !queriedAddresses.contains(member))
+                .toList();
     }
 
     /** Returns a line for each difference between the nodes that were asked and the members. */

@@ -28,7 +28,10 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Creates a new cluster from the disk of one node, when a majority of the old cluster's members is lost. */
+/**
+ * Creates a new cluster from the disk of one node, when a majority of the old cluster's members is
+ * lost.
+ */
 @Command(
         name = "recover",
         description = {
@@ -75,7 +78,8 @@ final class RecoverCommand implements Callable<Integer> {
             if (!skipsConfirmation) {
                 confirm(nodeConfig, foundingOptions);
             }
-            FoundingOptions.createCluster(config, founder, survivingState, epochBase, graceMillis, output);
+            FoundingOptions.createCluster(
+                    config, founder, survivingState, epochBase, graceMillis, output);
             return ExitCode.OK;
         } catch (BackupException | NodeStartException refused) {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));
@@ -90,7 +94,8 @@ final class RecoverCommand implements Callable<Integer> {
                         .formatted(config.dataDir()));
     }
 
-    private static void printSavedState(ServerConfig config, SavedState savedState, PrintWriter out) {
+    private static void printSavedState(
+            ServerConfig config, SavedState savedState, PrintWriter out) {
         out.printf("node        %s of cluster %s%n", config.nodeId(), config.cluster());
         out.printf("data        %s%n", config.dataDir());
         out.printf("last wrote  %s%n", savedState.lastWritten());
@@ -117,7 +122,8 @@ final class RecoverCommand implements Callable<Integer> {
         out.flush();
     }
 
-    private void confirm(NodeConfig nodeConfig, FoundingOptions foundingOptions) throws NodeStartException {
+    private void confirm(NodeConfig nodeConfig, FoundingOptions foundingOptions)
+            throws NodeStartException {
         if (!isConfirmed(nodeConfig.server().cluster())) {
             throw new CommandException(
                     ExitCode.CANNOT_START, "not confirmed, so nothing was changed");

@@ -18,14 +18,18 @@ record Redundancy(StatusReport previousReport, StatusReport currentReport) {
     /** Returns why it is not yet safe to restart the next node, or empty if it is safe. */
     Optional<String> obstacle(NodeAnswer node) {
         if (currentReport.leader().isEmpty()) {
-            return Optional.of(currentReport.split().map(ClusterSplit::text).orElse("there is no leader"));
+            return Optional.of(
+                    currentReport.split().map(ClusterSplit::text).orElse("there is no leader"));
         }
         return whyNotCounted(node)
                 .map(why -> "%s %s".formatted(node.label(), why))
                 .or(this::majorityRisk);
     }
 
-/** Returns why losing one more node would cost the majority. Empty if it would not, or if the cluster has only one node. */
+    /**
+     * Returns why losing one more node would cost the majority. Empty if it would not, or if the
+     * cluster has only one node.
+     */
     private Optional<String> majorityRisk() {
         List<NodeAnswer> members = currentReport.answers().stream().filter(this::isMember).toList();
         int size = clusterSize(members);
@@ -51,10 +55,14 @@ record Redundancy(StatusReport previousReport, StatusReport currentReport) {
      * cluster is growing.
      */
     private int clusterSize(List<NodeAnswer> members) {
-        return currentReport.membership()
+        return currentReport
+                .membership()
                 .replicated()
                 .map(replicated -> replicated.ids().size())
-                .orElse(Math.max(members.size(), currentReport.membership().addressesInLeaderLog().size()));
+                .orElse(
+                        Math.max(
+                                members.size(),
+                                currentReport.membership().addressesInLeaderLog().size()));
     }
 
     private boolean isMember(NodeAnswer node) {
@@ -73,7 +81,8 @@ record Redundancy(StatusReport previousReport, StatusReport currentReport) {
         if (state.isPresent() && state.get() != MemberState.VOTER) {
             return Optional.of("is %s".formatted(state.get()));
         }
-        if (currentReport.health()
+        if (currentReport
+                .health()
                 .filter(health -> health.progress().behind().contains(node.name()))
                 .isPresent()) {
             return Optional.of("is stalled or far behind");

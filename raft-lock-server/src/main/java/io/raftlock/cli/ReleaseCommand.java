@@ -40,8 +40,8 @@ final class ReleaseCommand extends LeaderCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /**
-     * How long to wait by default after the revocation grace period ({@code --grace}). An unresponsive client keeps a
-     * cached lock until its session ends.
+     * How long to wait by default after the revocation grace period ({@code --grace}). An
+     * unresponsive client keeps a cached lock until its session ends.
      */
     private static final Duration DEFAULT_EXTRA_WAIT = Duration.ofMinutes(1);
 
@@ -169,9 +169,12 @@ final class ReleaseCommand extends LeaderCommand {
     }
 
     /**
-     * Ends holds that the leader did not list because the lock has too many holders. Clients never cache such holds, so the forced release gives each a deadline. A hold ends once the cluster has committed its expiry.
+     * Ends holds that the leader did not list because the lock has too many holders. Clients never
+     * cache such holds, so the forced release gives each a deadline. A hold ends once the cluster
+     * has committed its expiry.
      */
-    private int releaseUnlisted(LeaderCalls leader, Request.ForceRelease request, LockView initialView)
+    private int releaseUnlisted(
+            LeaderCalls leader, Request.ForceRelease request, LockView initialView)
             throws InterruptedException {
         Response answer = leader.ask(withSession(request));
         if (LeaderCalls.isRefused(answer, ErrorCode.NOT_HOLDER)) {
@@ -184,10 +187,12 @@ final class ReleaseCommand extends LeaderCommand {
                 LockView.fetch(leader, secret, name).clockMillis()
                         + grace.toMillis()
                         + ProtocolLimits.FORCED_STOP_MILLIS;
-        return report(List.of(), awaitRelease(() -> checkUnlisted(leader, request, deadlineMillis)));
+        return report(
+                List.of(), awaitRelease(() -> checkUnlisted(leader, request, deadlineMillis)));
     }
 
-    private Progress checkUnlisted(LeaderCalls leader, Request.ForceRelease request, long deadlineMillis)
+    private Progress checkUnlisted(
+            LeaderCalls leader, Request.ForceRelease request, long deadlineMillis)
             throws InterruptedException {
         LockView view = LockView.fetch(leader, request.secret(), name);
         if (view.isFree() || view.clockMillis() <= deadlineMillis) {
@@ -198,7 +203,12 @@ final class ReleaseCommand extends LeaderCommand {
                 : new Progress(LockView.fetch(leader, request.secret(), name), true);
     }
 
-    /** Returns whether an unlisted hold still exists after its deadline. With a token, this repeats the release request, which is refused once the hold is gone. With only a session, it lists the session's locks instead, because a repeated request would also end the session's later holds. */
+    /**
+     * Returns whether an unlisted hold still exists after its deadline. With a token, this repeats
+     * the release request, which is refused once the hold is gone. With only a session, it lists
+     * the session's locks instead, because a repeated request would also end the session's later
+     * holds.
+     */
     private boolean isExpiryPending(
             LeaderCalls leader, Request.ForceRelease request, long deadlineMillis)
             throws InterruptedException {
@@ -211,7 +221,9 @@ final class ReleaseCommand extends LeaderCommand {
         return LeaderCalls.expect(answer, Response.Waits.class).locks().stream()
                 .filter(lock -> lock.name().equals(request.name()))
                 .flatMap(lock -> lock.holders().stream())
-                .anyMatch(holder -> 0 < holder.untilMillis() && holder.untilMillis() <= deadlineMillis);
+                .anyMatch(
+                        holder ->
+                                0 < holder.untilMillis() && holder.untilMillis() <= deadlineMillis);
     }
 
     private Request withSession(Request.ForceRelease request) {
@@ -285,7 +297,8 @@ final class ReleaseCommand extends LeaderCommand {
     }
 
     /**
-     * Whether any of these holds remains. Reservations are matched by token alone, because a hold that becomes a reservation loses its session.
+     * Whether any of these holds remains. Reservations are matched by token alone, because a hold
+     * that becomes a reservation loses its session.
      */
     private static boolean isAnyHeld(LockView view, List<Hold> holds) {
         List<Long> tokens = tokens(holds);

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The membership in the cluster's replicated state, with each member's raft and client addresses. While a member's disk or addresses are being
- * changed, the member appears twice: the old entry, then the new one.
+ * The membership in the cluster's replicated state, with each member's raft and client addresses.
+ * While a member's disk or addresses are being changed, the member appears twice: the old entry,
+ * then the new one.
  */
 record ReplicatedMembers(long version, List<Member> entries) {
     ReplicatedMembers {
@@ -90,7 +91,8 @@ record ReplicatedMembers(long version, List<Member> entries) {
     }
 
     /**
-     * Whether the node's id and raft address came from different members, as can happen when a load balancer routes the two queries to different nodes.
+     * Whether the node's id and raft address came from different members, as can happen when a load
+     * balancer routes the two queries to different nodes.
      */
     private boolean isBehindLoadBalancer(NodeAnswer.Up node) {
         return !node.isNotStarted()

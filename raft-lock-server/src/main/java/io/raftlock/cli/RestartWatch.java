@@ -11,8 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects a node's restart by a change in its start time. Older versions do not report a start time; such a node counts as restarted once the initial connection has closed and the node responds on a new one. Neither check
- * has to observe the node while it is down. Owned by one thread.
+ * Detects a node's restart by a change in its start time. Older versions do not report a start
+ * time; such a node counts as restarted once the initial connection has closed and the node
+ * responds on a new one. Neither check has to observe the node while it is down. Owned by one
+ * thread.
  */
 final class RestartWatch {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -53,7 +53,8 @@ final class RestoreCommand implements Callable<Integer> {
         try {
             Backup backup = read(config);
             FoundingOptions.SurvivingState survivingState =
-                    new FoundingOptions.SurvivingState(backup.state(), backup.highestToken(), backup.taken());
+                    new FoundingOptions.SurvivingState(
+                            backup.state(), backup.highestToken(), backup.taken());
             long epochBase = foundingOptions.epochBase(survivingState);
             try (Founder founder = Founder.open(nodeConfig)) {
 

@@ -103,7 +103,9 @@ final class RestoredContents {
         return "%s (taken %s)"
                 .formatted(
                         LockText.name(reservation.name()),
-                        leftMillis == 0 ? "without an expiry" : "for " + LockText.duration(leftMillis));
+                        leftMillis == 0
+                                ? "without an expiry"
+                                : "for " + LockText.duration(leftMillis));
     }
 
     private static String text(LatchRecord latch) {

@@ -161,7 +161,8 @@ final class RunCommand implements Callable<Integer> {
     private int run(ClusterOptions clusterOptions, JobControl control, RunListener report)
             throws IOException, InterruptedException {
         try (RaftLockClient client =
-                clusterOptions.clientBuilder()
+                clusterOptions
+                        .clientBuilder()
                         .clientName("raft-lock run")
                         .sessionTtl(ttl)
                         .requestTimeout(REQUEST_TIMEOUT)

@@ -28,7 +28,7 @@ final class RunMode {
                             + " permits.")
     private @Nullable Integer permits;
 
-/** Returns the lock or semaphore permit to acquire, which is a mutex if no option is given. */
+    /** Returns the lock or semaphore permit to acquire, which is a mutex if no option is given. */
     Wanted selectLock(RaftLockClient client, String name, AcquireOptions options) {
         if (permits != null) {
             return Wanted.permit(client.semaphore(name, permits), options);

@@ -118,8 +118,9 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /**
-     * Ignores SIGHUP. Tools that rotate a daemon's files send SIGHUP to make it reload them, but a node needs no signal to do so. This uses reflection because the compiler's warning about {@code sun.misc}
-     * cannot be suppressed.
+     * Ignores SIGHUP. Tools that rotate a daemon's files send SIGHUP to make it reload them, but a
+     * node needs no signal to do so. This uses reflection because the compiler's warning about
+     * {@code sun.misc} cannot be suppressed.
      */
     private static void ignoreHangup() {
         try {
@@ -192,7 +193,8 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /**
-     * Stops the node and halts the process. After a signal, the exit code is 0 rather than the usual 128 plus the signal number.
+     * Stops the node and halts the process. After a signal, the exit code is 0 rather than the
+     * usual 128 plus the signal number.
      */
     private void stop() {
         RaftLockServer node = runningNode.get();

@@ -58,7 +58,10 @@ final class StandardOutput extends OutputStream {
         }
     }
 
-    /** Returns the exit code for the process: the command's exit code, unless the command succeeded but its output was lost. Reports a failed write, except to a pipe. */
+    /**
+     * Returns the exit code for the process: the command's exit code, unless the command succeeded
+     * but its output was lost. Reports a failed write, except to a pipe.
+     */
     int exitCode(int commandExitCode) {
         if (failure == null
                 || (commandExitCode != ExitCode.OK && commandExitCode != ExitCode.OUTPUT_CLOSED)) {

@@ -88,11 +88,13 @@ final class StatusProbe implements AutoCloseable {
     }
 
     private static boolean hasTimedOut(NodeAnswer node) {
-        return node instanceof NodeAnswer.Down down && down.why().equals(NodeCalls.timeoutMessage(TIMEOUT));
+        return node instanceof NodeAnswer.Down down
+                && down.why().equals(NodeCalls.timeoutMessage(TIMEOUT));
     }
 
     private List<NodeAnswer> askAll(List<Endpoint> endpoints) {
-        List<CompletableFuture<NodeAnswer>> pendingAnswers = endpoints.stream().map(this::ask).toList();
+        List<CompletableFuture<NodeAnswer>> pendingAnswers =
+                endpoints.stream().map(this::ask).toList();
         return pendingAnswers.stream().map(CompletableFuture::join).toList();
     }
 
@@ -129,9 +131,11 @@ final class StatusProbe implements AutoCloseable {
                                                 view.join(),
                                                 info.join(),
                                                 progress.join())
-                                        : new NodeAnswer.Down(endpoint, FailureText.of(status.join())))
+                                        : new NodeAnswer.Down(
+                                                endpoint, FailureText.of(status.join())))
                 .exceptionally(
-                        failure -> new NodeAnswer.Down(endpoint, NoAnswerException.reasonOf(failure)));
+                        failure ->
+                                new NodeAnswer.Down(endpoint, NoAnswerException.reasonOf(failure)));
     }
 
     /**

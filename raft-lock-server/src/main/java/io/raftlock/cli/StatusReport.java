@@ -35,7 +35,10 @@ record StatusReport(List<NodeAnswer> answers) {
         }
         return new StatusReport(
                 answers.stream()
-                        .filter(node -> node instanceof NodeAnswer.Up || members.includes(node).get())
+                        .filter(
+                                node ->
+                                        node instanceof NodeAnswer.Up
+                                                || members.includes(node).get())
                         .toList());
     }
 
@@ -88,7 +91,10 @@ record StatusReport(List<NodeAnswer> answers) {
                                         .or(() -> observedMemberViews().map(ClusterHealth::new)));
     }
 
-    /** Whether the cluster can grant locks. Empty if the leader's version does not report this, or the response did not arrive in time. */
+    /**
+     * Whether the cluster can grant locks. Empty if the leader's version does not report this, or
+     * the response did not arrive in time.
+     */
     Optional<Boolean> canGrant() {
         if (leader().isEmpty()) {
             return Optional.of(false);
@@ -100,12 +106,15 @@ record StatusReport(List<NodeAnswer> answers) {
 
     private Optional<NodeAnswer.Up> reporterOf(Leader leader) {
         return answers.stream()
-                .filter(node -> node instanceof NodeAnswer.Up && node.name().equals(leader.reporterId()))
+                .filter(
+                        node ->
+                                node instanceof NodeAnswer.Up
+                                        && node.name().equals(leader.reporterId()))
                 .map(NodeAnswer.Up.class::cast)
                 .findFirst();
     }
 
-/** Returns the members, each marked as reachable if it is running according to this report. */
+    /** Returns the members, each marked as reachable if it is running according to this report. */
     private Optional<List<MemberView>> observedMemberViews() {
         return membership()
                 .replicated()
@@ -184,9 +193,7 @@ record StatusReport(List<NodeAnswer> answers) {
 
     /** Returns a line for each log index at which nodes of one cluster have different states. */
     List<String> replicaDifferences() {
-        return clusters().stream()
-                .flatMap(cluster -> cluster.digestMismatches().stream())
-                .toList();
+        return clusters().stream().flatMap(cluster -> cluster.digestMismatches().stream()).toList();
     }
 
     private List<String> digestMismatches() {
@@ -211,7 +218,8 @@ record StatusReport(List<NodeAnswer> answers) {
     }
 
     /**
-     * Returns the details of a node whose {@code hold-format} setting keeps the log in an older format. Empty if there is no such node, or if another node already reports a higher format.
+     * Returns the details of a node whose {@code hold-format} setting keeps the log in an older
+     * format. Empty if there is no such node, or if another node already reports a higher format.
      */
     Optional<Response.NodeInfo> pendingUpgrade() {
         List<Response.NodeInfo> nodes =

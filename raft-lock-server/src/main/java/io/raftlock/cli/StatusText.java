@@ -98,7 +98,9 @@ final class StatusText {
     private Optional<String> membershipLabel(NodeAnswer answer) {
         if (membership.nonMembers().contains(answer)) {
             return Optional.of(
-                    answer instanceof NodeAnswer.Up up && up.isNotStarted() ? NOT_ADDED : NON_MEMBER);
+                    answer instanceof NodeAnswer.Up up && up.isNotStarted()
+                            ? NOT_ADDED
+                            : NON_MEMBER);
         }
         return membership
                 .stateOf(answer)
@@ -118,7 +120,8 @@ final class StatusText {
                                                                 split.clusters().size()
                                                                         + " clusters"))
                         .orElse("no leader")
-                + ", %d of %d nodes answer".formatted(report.nodeStatuses().size(), report.answers().size())
+                + ", %d of %d nodes answer"
+                        .formatted(report.nodeStatuses().size(), report.answers().size())
                 + switch (nonMembers) {
                     case 0 -> "";
                     case 1 -> ", 1 is not a member";

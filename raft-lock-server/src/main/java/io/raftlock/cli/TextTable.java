@@ -13,7 +13,8 @@ final class TextTable {
     private static final String GAP = "  ";
 
     /**
-     * Cells up to this length always widen their column; cells longer than {@link #LONG_CELL} never do. A cell in between does if it is at most twice the column's median length.
+     * Cells up to this length always widen their column; cells longer than {@link #LONG_CELL} never
+     * do. A cell in between does if it is at most twice the column's median length.
      */
     private static final int SHORT_CELL = 32;
 
@@ -49,7 +50,8 @@ final class TextTable {
     }
 
     /**
-     * Removes the rows added since the last call, and returns them as lines, with the header before the table's first row. Columns may widen between calls, but never narrow.
+     * Removes the rows added since the last call, and returns them as lines, with the header before
+     * the table's first row. Columns may widen between calls, but never narrow.
      */
     List<String> drain() {
         if (rows.size() == 1) {

@@ -23,7 +23,8 @@ record TimeText(ZonedDateTime now) {
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
     /**
-     * Parses a time into epoch milliseconds. The result is at least 1, because 0 means "no bound" in a history query.
+     * Parses a time into epoch milliseconds. The result is at least 1, because 0 means "no bound"
+     * in a history query.
      *
      * @throws CommandException if the option's text is not a time
      */
@@ -33,14 +34,19 @@ record TimeText(ZonedDateTime now) {
         List<Supplier<ZonedDateTime>> parsers =
                 List.of(
                         () -> now.minus(DurationText.parse(text)),
-                        () -> mostRecent(LocalTime.parse(text.indexOf(':') == 1 ? "0" + text : text)),
+                        () ->
+                                mostRecent(
+                                        LocalTime.parse(
+                                                text.indexOf(':') == 1 ? "0" + text : text)),
                         () -> LocalDate.parse(text).atStartOfDay(zone),
                         () -> LocalDateTime.parse(iso).atZone(zone),
                         () -> OffsetDateTime.parse(iso).toZonedDateTime());
         for (Supplier<ZonedDateTime> parser : parsers) {
             try {
                 return Math.max(1, parser.get().toInstant().toEpochMilli());
-            } catch (IllegalArgumentException | DateTimeException | ArithmeticException wrongFormat) {
+            } catch (IllegalArgumentException
+                    | DateTimeException
+                    | ArithmeticException wrongFormat) {
                 // Try the next format.
             }
         }

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the common commands against an in-memory node, so that {@code scripts/class-data} can record the classes that they load, for class data sharing. The commands need not succeed.
+ * Runs the common commands against an in-memory node, so that {@code scripts/class-data} can record
+ * the classes that they load, for class data sharing. The commands need not succeed.
  */
 final class TrainingRun {
     private static final List<String> COMMANDS =

@@ -41,7 +41,9 @@ final class TransferCommand extends LeaderCommand {
                         requireMaxBytes("ID", successor, ProtocolLimits.MAX_METADATA_BYTES));
         Optional<String> oldLeaderFromMembership = leaderFromMembership(leader, secret);
         String oldLeader =
-                oldLeaderFromMembership.isPresent() ? oldLeaderFromMembership.get() : leaderFromStatus(leader);
+                oldLeaderFromMembership.isPresent()
+                        ? oldLeaderFromMembership.get()
+                        : leaderFromStatus(leader);
         if (oldLeader.equals(successor)) {
             print("unchanged", oldLeader, "nothing to do: " + oldLeader + " is already the leader");
             return ExitCode.OK;
@@ -51,9 +53,13 @@ final class TransferCommand extends LeaderCommand {
         // If the membership is not replicated, the successor's version may not support the requests
         // that leaderFromMembership() sends, so use the old leader's status instead.
         Optional<String> newLeaderFromMembership =
-                oldLeaderFromMembership.isPresent() ? leaderFromMembership(leader, secret) : Optional.empty();
+                oldLeaderFromMembership.isPresent()
+                        ? leaderFromMembership(leader, secret)
+                        : Optional.empty();
         String newLeader =
-                newLeaderFromMembership.isPresent() ? newLeaderFromMembership.get() : leaderFromStatus(leader);
+                newLeaderFromMembership.isPresent()
+                        ? newLeaderFromMembership.get()
+                        : leaderFromStatus(leader);
         if (successor.isEmpty() ? newLeader.equals(oldLeader) : !newLeader.equals(successor)) {
             print(
                     "unfinished",

@@ -72,7 +72,8 @@ record WaitGraph(List<LockSummary> locks) {
         if (unlistedCount > 0) {
             branches.add(List.of("and " + unlistedCount + " more"));
         }
-        return drawTree(LockText.name(lock.name()) + " held by " + LockText.holders(lock), branches);
+        return drawTree(
+                LockText.name(lock.name()) + " held by " + LockText.holders(lock), branches);
     }
 
     private static List<String> drawTree(String root, List<List<String>> branches) {

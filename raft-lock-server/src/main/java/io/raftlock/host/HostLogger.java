@@ -21,7 +21,10 @@ import java.util.concurrent.TimeUnit;
 final class HostLogger extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1;
 
-    /** The minimum level by logger name prefix. The longest matching prefix applies. An empty value disables the logger. */
+    /**
+     * The minimum level by logger name prefix. The longest matching prefix applies. An empty value
+     * disables the logger.
+     */
     private static final Map<String, Optional<Level>> MIN_LEVELS =
             Map.of(
                     "com.alipay.sofa.jraft.core.Replicator", Optional.empty(),
@@ -88,7 +91,9 @@ final class HostLogger extends LegacyAbstractLogger {
         long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         boolean isWarning = level.toInt() >= Level.WARN.toInt();
         boolean isNoise =
-                isWarning && electionNoise.contains(name, String.valueOf(message), () -> text, nowMillis);
+                isWarning
+                        && electionNoise.contains(
+                                name, String.valueOf(message), () -> text, nowMillis);
         if (!isNoise) {
             LogQueue.SHARED.submit(
                     name, isWarning, () -> delegate.atLevel(level).setCause(thrown).log(text));

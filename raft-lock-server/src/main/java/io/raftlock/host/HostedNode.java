@@ -58,10 +58,13 @@ public final class HostedNode {
     }
 
     /**
-     * Starts a node. Returns once it is running or is waiting for other members to form a new cluster. This method does not wait for those members, because they may be started only after it returns.
+     * Starts a node. Returns once it is running or is waiting for other members to form a new
+     * cluster. This method does not wait for those members, because they may be started only after
+     * it returns.
      *
      * @param options the configuration, in the form that {@link ConfigOptions} reads
-     * @param isTemporary whether this is a temporary node, which derives its first fencing token from the clock so that its tokens exceed those of all earlier clusters
+     * @param isTemporary whether this is a temporary node, which derives its first fencing token
+     *     from the clock so that its tokens exceed those of all earlier clusters
      * @param onFailure called once, with a message and the cause, if the node stops on its own
      * @throws IllegalArgumentException if an option is unknown, missing or malformed
      * @throws Exception if the node cannot start; the message says why, and what to do

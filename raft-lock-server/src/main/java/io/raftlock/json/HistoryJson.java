@@ -91,7 +91,7 @@ public final class HistoryJson {
         };
     }
 
-/** Returns the busiest locks, each with its activity in the reported time window. */
+    /** Returns the busiest locks, each with its activity in the reported time window. */
     public static ObjectNode busiest(Response.Busiest busiest) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("node", busiest.nodeId()).put("windowMillis", busiest.windowMillis());

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Renders locks as JSON. Fencing tokens are written as strings. Times are written as durations, because only the nodes know the cluster clock.
+ * Renders locks as JSON. Fencing tokens are written as strings. Times are written as durations,
+ * because only the nodes know the cluster clock.
  */
 public final class LockJson {
     private LockJson() {}
@@ -107,7 +108,10 @@ public final class LockJson {
         };
     }
 
-    /** Returns the time left until a deadline on the cluster clock, or null if the deadline is 0 (none). */
+    /**
+     * Returns the time left until a deadline on the cluster clock, or null if the deadline is 0
+     * (none).
+     */
     public static @Nullable Long leftMillis(long deadlineMillis, long clockMillis) {
         return deadlineMillis == 0 ? null : Math.max(0, deadlineMillis - clockMillis);
     }
@@ -125,7 +129,7 @@ public final class LockJson {
                 .put("leftMillis", leftMillis(holder.untilMillis(), clockMillis));
     }
 
-/** Returns the fields that holders and waiters have in common. */
+    /** Returns the fields that holders and waiters have in common. */
     private static ObjectNode party(LockParty party) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("session", isReservation(party) ? null : party.session().toString());

@@ -7,7 +7,10 @@ import io.raftlock.protocol.StoredSummary;
 
 import java.util.Locale;
 
-/** Renders <em>stored entries</em> as JSON: latches, resized semaphores and reservations, which outlive their sessions. */
+/**
+ * Renders <em>stored entries</em> as JSON: latches, resized semaphores and reservations, which
+ * outlive their sessions.
+ */
 public final class StoredJson {
     private StoredJson() {}
 

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Handles membership changes, leadership transfers, backups and queries about the cluster. For use by any thread. */
+/**
+ * Handles membership changes, leadership transfers, backups and queries about the cluster. For use
+ * by any thread.
+ */
 final class Administrator implements Administration {
     private final Optional<AdminSecret> secret;
     private final RaftGroup group;

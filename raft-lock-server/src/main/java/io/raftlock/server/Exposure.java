@@ -23,7 +23,9 @@ import java.util.stream.Stream;
 final class Exposure implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
 
-    /** The time allowed for a follower to replicate the user accounts once it has found the leader. */
+    /**
+     * The time allowed for a follower to replicate the user accounts once it has found the leader.
+     */
     private static final int CATCH_UP_SECONDS = 10;
 
     private final NodeConfig config;
@@ -77,7 +79,8 @@ final class Exposure implements AutoCloseable {
                 .ifPresent(exposure -> logWarning(exposure, "require \"tls\" (docs/security.md)"));
         if (config.needsProtection()) {
             Future<?> unused =
-                    scheduler.scheduleWithFixedDelay(this::checkAuthenticationOnceCaughtUp, 1, 1, TimeUnit.SECONDS);
+                    scheduler.scheduleWithFixedDelay(
+                            this::checkAuthenticationOnceCaughtUp, 1, 1, TimeUnit.SECONDS);
         }
     }
 

@@ -130,7 +130,8 @@ public final class Preflight {
                                         dataDir));
             }
         } catch (IOException failure) {
-            throw new ConfigException("data-dir", describeWriteFailure(nearestExistingPath, failure));
+            throw new ConfigException(
+                    "data-dir", describeWriteFailure(nearestExistingPath, failure));
         }
     }
 

@@ -140,7 +140,10 @@ public final class RaftLockServer implements AutoCloseable {
         return start(config, StateLimit.ofOwnHeap(), fatalHandler);
     }
 
-    /** Like {@link #start(NodeConfig, FatalHandler)}, with defaults for the settings that a {@link ServerConfig} lacks. */
+    /**
+     * Like {@link #start(NodeConfig, FatalHandler)}, with defaults for the settings that a {@link
+     * ServerConfig} lacks.
+     */
     public static RaftLockServer start(ServerConfig config, FatalHandler fatalHandler)
             throws NodeStartException {
         return start(NodeConfig.of(config), fatalHandler);

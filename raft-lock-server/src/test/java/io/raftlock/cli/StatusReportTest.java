@@ -96,7 +96,8 @@ class StatusReportTest {
                         up(N2, "FOLLOWER", 3, "n1", 5, "bb", 0),
                         up(N3, "FOLLOWER", 3, "n1", 4, "cc", 0));
 
-        assertThat(report.replicaDifferences()).containsExactly("replicas differ at index 5: [n1, n2]");
+        assertThat(report.replicaDifferences())
+                .containsExactly("replicas differ at index 5: [n1, n2]");
         assertThat(StatusText.render(report))
                 .last()
                 .isEqualTo("replicas differ at index 5: [n1, n2]");
@@ -144,7 +145,8 @@ class StatusReportTest {
         NodeAnswer follower = up(N2, "FOLLOWER", 3, "n3", 5, "aa", 0);
         NodeAnswer nameless = new NodeAnswer.Down(new Endpoint(N3.address()), "connection refused");
 
-        assertThat(report(follower, new NodeAnswer.Down(N3, "connection refused")).leader()).isEmpty();
+        assertThat(report(follower, new NodeAnswer.Down(N3, "connection refused")).leader())
+                .isEmpty();
         assertThat(report(follower, nameless).leader()).isEmpty();
         assertThat(report(follower, up(N3, "FOLLOWER", 3, "n3", 5, "aa", 0)).leader()).isEmpty();
         assertThat(report(follower, up(N1, "CANDIDATE", 4, "", 5, "aa", 0)).leader()).isEmpty();
@@ -244,7 +246,8 @@ class StatusReportTest {
             long applied,
             String digest,
             List<String> members) {
-        NodeAnswer.Up without = (NodeAnswer.Up) up(endpoint, role, term, leader, applied, digest, 0);
+        NodeAnswer.Up without =
+                (NodeAnswer.Up) up(endpoint, role, term, leader, applied, digest, 0);
         return new NodeAnswer.Up(
                 endpoint,
                 without.status(),

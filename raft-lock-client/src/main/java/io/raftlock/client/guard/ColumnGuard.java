@@ -22,10 +22,10 @@ import java.util.OptionalLong;
  * accounts.updateOrThrow(connection, token, "A-7", "balance = ?", balance + amount);
  * }</pre>
  *
- * <p>Raise the fence, that is, store the holder's token in it, before the first read of the row. With a guarded update alone, an earlier
- * holder can still write between this holder's read and its write, and that update is lost. Use
- * {@link #raiseFence} and {@link #update} only where the row may be missing, and check their
- * result.
+ * <p>Raise the fence, that is, store the holder's token in it, before the first read of the row.
+ * With a guarded update alone, an earlier holder can still write between this holder's read and its
+ * write, and that update is lost. Use {@link #raiseFence} and {@link #update} only where the row
+ * may be missing, and check their result.
  *
  * <p>A key is a value that the JDBC driver can bind, or a {@link List} of such values if there are
  * several key columns. A {@link java.util.UUID} is bound as its column stores it: as a native UUID,
@@ -135,9 +135,9 @@ public final class ColumnGuard {
     }
 
     /**
-     * Raises the fence if it is below the token, and returns whether the row changed. The statement matches
-     * only a row that it changes, so the count is the same whether the driver reports matched or
-     * changed rows.
+     * Raises the fence if it is below the token, and returns whether the row changed. The statement
+     * matches only a row that it changes, so the count is the same whether the driver reports
+     * matched or changed rows.
      */
     private boolean raise(Connection connection, FencingToken token, RowKey key)
             throws SQLException {
@@ -251,7 +251,8 @@ public final class ColumnGuard {
             Connection connection, FencingToken token, RowKey key) throws SQLException {
         OptionalLong highest = fenceColumn.read(connection, key);
         if (highest.isPresent() && highest.getAsLong() > token.value()) {
-            throw new StaleTokenException(fenceColumn.table() + " " + key, token, highest.getAsLong());
+            throw new StaleTokenException(
+                    fenceColumn.table() + " " + key, token, highest.getAsLong());
         }
         return highest;
     }

@@ -22,16 +22,20 @@ import java.util.concurrent.locks.ReentrantLock;
  * marks.run(write.lockName(), write.token(), () -> store(write));
  * }</pre>
  *
- * <p>Guard a holder's reads as well as its writes. Otherwise an earlier holder can
- * still write between this holder's read and its write, and that update is lost.
+ * <p>Guard a holder's reads as well as its writes. Otherwise an earlier holder can still write
+ * between this holder's read and its write, and that update is lost.
  *
  * <p>The marks are lost when the process exits. Where several processes serve the requests, or the
  * data outlives them, guard the data in its database.
  *
- * <p>The number of marks is limited. When there are too many, the least recently used mark is forgotten, and its value becomes the minimum token for every lock that has no mark. A stale token is therefore never accepted. A valid token can be rejected, but only if its lock's mark has been forgotten since the holder last presented a token. That holder must then acquire the lock from the cluster again. If its client caches the lock, it must first return the lock to the cluster, by using it once with a {@code cacheFor} of zero.
+ * <p>The number of marks is limited. When there are too many, the least recently used mark is
+ * forgotten, and its value becomes the minimum token for every lock that has no mark. A stale token
+ * is therefore never accepted. A valid token can be rejected, but only if its lock's mark has been
+ * forgotten since the holder last presented a token. That holder must then acquire the lock from
+ * the cluster again. If its client caches the lock, it must first return the lock to the cluster,
+ * by using it once with a {@code cacheFor} of zero.
  *
- * <p> Use one
- * instance per cluster, because tokens of different clusters cannot be compared.
+ * <p>Use one instance per cluster, because tokens of different clusters cannot be compared.
  */
 public final class HighWaterMarks {
     private static final int DEFAULT_LIMIT = 100_000;
@@ -64,8 +68,8 @@ public final class HighWaterMarks {
     }
 
     /**
-     * Checks the token and raises the mark, without running a task. A write that the caller makes afterwards may land after
-     * the write of a later holder. {@link #run} prevents that.
+     * Checks the token and raises the mark, without running a task. A write that the caller makes
+     * afterwards may land after the write of a later holder. {@link #run} prevents that.
      *
      * @throws StaleTokenException if a higher token has been presented for this lock
      */
@@ -117,7 +121,7 @@ public final class HighWaterMarks {
         }
     }
 
-/** Returns the lock's mark, and keeps it from being forgotten until {@link #unpin}. */
+    /** Returns the lock's mark, and keeps it from being forgotten until {@link #unpin}. */
     private synchronized Mark pin(String lockName) {
         Mark mark = marks.computeIfAbsent(lockName, name -> new Mark(name, highestForgotten));
 

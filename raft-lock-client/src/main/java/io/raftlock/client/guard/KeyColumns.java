@@ -27,7 +27,8 @@ record KeyColumns(List<SqlName> names) {
 
     /**
      * Converts a caller's key to the types of the columns. The types are looked up only where the
-     * database would accept a value of another type and match the wrong rows, or none. The types are not cached, because one guard may serve several databases and outlive a migration.
+     * database would accept a value of another type and match the wrong rows, or none. The types
+     * are not cached, because one guard may serve several databases and outlive a migration.
      */
     RowKey resolve(Connection connection, SqlName table, Object key) throws SQLException {
         List<?> callerValues = valuesOf(table, key);

@@ -56,7 +56,10 @@ record KeyType(SqlName name, Kind kind, int length) {
         };
     }
 
-    /** Converts a UUID to the column's type, which JDBC drivers do not do. Returns other values unchanged. */
+    /**
+     * Converts a UUID to the column's type, which JDBC drivers do not do. Returns other values
+     * unchanged.
+     */
     Object convert(Object value) {
         if (!(value instanceof UUID uuid)) {
             return value;

@@ -6,13 +6,20 @@ import java.sql.SQLException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** A validated table or column name. Names cannot be bound as parameters, so they must be safe to embed in SQL text. */
+/**
+ * A validated table or column name. Names cannot be bound as parameters, so they must be safe to
+ * embed in SQL text.
+ */
 final class SqlName {
     private static final String IDENTIFIER = "[A-Za-z_][A-Za-z0-9_]{0,62}";
     private static final Pattern COLUMN = Pattern.compile(IDENTIFIER);
-    private static final Pattern TABLE = Pattern.compile("(%s\\.)?%s".formatted(IDENTIFIER, IDENTIFIER));
+    private static final Pattern TABLE =
+            Pattern.compile("(%s\\.)?%s".formatted(IDENTIFIER, IDENTIFIER));
 
-    /** Matches row id pseudocolumns, which stay unquoted because H2 does not recognize a quoted {@code _ROWID_}. */
+    /**
+     * Matches row id pseudocolumns, which stay unquoted because H2 does not recognize a quoted
+     * {@code _ROWID_}.
+     */
     private static final Pattern ROW_ID = Pattern.compile("(?i)_?rowid_?");
 
     private final String name;

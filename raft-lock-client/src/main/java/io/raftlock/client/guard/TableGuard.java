@@ -27,10 +27,11 @@ import java.util.Objects;
  * }
  * }</pre>
  *
- * <p>Call {@code check} first in the transaction, so that the transaction reads what earlier holders have
- * committed. In MySQL and MariaDB, any read before the check fixes a snapshot that may miss their
- * writes. Until the transaction ends, checks of the same lock wait, so no write of an earlier
- * holder can come after that of a later one. The same token is accepted repeatedly, so a holder may run many transactions.
+ * <p>Call {@code check} first in the transaction, so that the transaction reads what earlier
+ * holders have committed. In MySQL and MariaDB, any read before the check fixes a snapshot that may
+ * miss their writes. Until the transaction ends, checks of the same lock wait, so no write of an
+ * earlier holder can come after that of a later one. The same token is accepted repeatedly, so a
+ * holder may run many transactions.
  *
  * <p>The guard is safe at every isolation level. Above READ COMMITTED, a check that had to wait may
  * end with the database's serialization failure, as any write may: retry the transaction.
@@ -68,7 +69,8 @@ public final class TableGuard {
 
     /**
      * Creates the table if it is missing; several applications may do so at once. In PostgreSQL
-     * this is part of the transaction, if there is one; the other databases commit the transaction implicitly.
+     * this is part of the transaction, if there is one; the other databases commit the transaction
+     * implicitly.
      */
     public void createTable(Connection connection) throws SQLException {
         Dialect dialect = Dialect.of(connection);

@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Closes a client. Election candidates resign first, and lock holders may be given time to finish; then the session is closed and the client's threads are stopped. For use by any thread.
+ * Closes a client. Election candidates resign first, and lock holders may be given time to finish;
+ * then the session is closed and the client's threads are stopped. For use by any thread.
  */
 public final class Shutdown {
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -82,12 +83,18 @@ public final class Shutdown {
         boolean unused = idle.giveUp();
     }
 
-    /** Runs the step on the loop. The wait also completes if the client has an internal failure, since nothing is then left to wait for. */
+    /**
+     * Runs the step on the loop. The wait also completes if the client has an internal failure,
+     * since nothing is then left to wait for.
+     */
     private void startWait(CallPromise<Boolean> wait, Runnable step) {
         loop.submit(wait, cause -> wait.complete(true), step);
     }
 
-    /** Completes the promise once the condition is true. Stops polling if the caller stops waiting. Loop thread. */
+    /**
+     * Completes the promise once the condition is true. Stops polling if the caller stops waiting.
+     * Loop thread.
+     */
     private void poll(BooleanSupplier condition, CallPromise<Boolean> promise) {
         if (condition.getAsBoolean()) {
             promise.complete(true);
@@ -96,7 +103,10 @@ public final class Shutdown {
         }
     }
 
-    /** Cancels pending attempts to take over detached holds. Then waits for the cluster to confirm those cancellations, and any detaches and async releases in flight. */
+    /**
+     * Cancels pending attempts to take over detached holds. Then waits for the cluster to confirm
+     * those cancellations, and any detaches and async releases in flight.
+     */
     private void awaitConfirmations(long deadline) {
         CallPromise<Boolean> confirmation = CallPromise.forThisThread(loop);
         startWait(
@@ -122,7 +132,8 @@ public final class Shutdown {
         long deadline = loop.nanoTime() + CLOSE_TIMEOUT_NANOS;
         CallPromise<Boolean> closed = CallPromise.forThisThread(loop);
         try {
-            boolean hadCandidates = elections.close(); if (hadCandidates && !loop.inLoop()) {
+            boolean hadCandidates = elections.close();
+            if (hadCandidates && !loop.inLoop()) {
                 loop.execute(router::drain);
                 elections.awaitEnd(LISTENER_TIMEOUT_NANOS);
             }

@@ -7,8 +7,8 @@ import java.time.Duration;
 
 /**
  * The times at which a job gets SIGTERM and SIGKILL unless its lease is renewed, in hundredths of a
- * second since boot. They are absolute, so a delay in sending them to the {@link Watchdog} cannot postpone
- * them.
+ * second since boot. They are absolute, so a delay in sending them to the {@link Watchdog} cannot
+ * postpone them.
  */
 record Deadlines(long termCentis, long killCentis) {
     private static final Path UPTIME = Path.of("/proc/uptime");
@@ -17,7 +17,8 @@ record Deadlines(long termCentis, long killCentis) {
     private static final long MIN_MARGIN_CENTIS = 20;
 
     /**
-     * Returns the deadlines for a lease with the given time remaining. SIGTERM is due a third of the TTL before the lease ends, and SIGKILL a tenth.
+     * Returns the deadlines for a lease with the given time remaining. SIGTERM is due a third of
+     * the TTL before the lease ends, and SIGKILL a tenth.
      *
      * @param nowCentis the current time, read before {@code remaining} so that a pause in between
      *     makes the deadlines earlier
@@ -27,9 +28,14 @@ record Deadlines(long termCentis, long killCentis) {
         return new Deadlines(leaseEndCentis - centis(ttl) / 3, leaseEndCentis - centis(ttl) / 10);
     }
 
-    /** Returns the deadlines that replace these, given the time that now remains on the lease.
- *
- * <p>A forced release shortens the lease to the revocation grace period, which may be less than the tenth of the TTL that {@link #of} reserves after SIGKILL. So that the job gets nearly all of that period, SIGKILL is brought forward only to {@link #MIN_MARGIN_CENTIS} before the lease ends. */
+    /**
+     * Returns the deadlines that replace these, given the time that now remains on the lease.
+     *
+     * <p>A forced release shortens the lease to the revocation grace period, which may be less than
+     * the tenth of the TTL that {@link #of} reserves after SIGKILL. So that the job gets nearly all
+     * of that period, SIGKILL is brought forward only to {@link #MIN_MARGIN_CENTIS} before the
+     * lease ends.
+     */
     Deadlines next(long nowCentis, Duration remaining, Duration ttl) {
         Deadlines defaultDeadlines = of(nowCentis, remaining, ttl);
         long cappedKillCentis =

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Job control for a JVM started without {@code scripts/raft-lock}. Such a JVM must catch signals
- * and start the job itself. The JVM reserves SIGQUIT and SIGUSR2, so they cannot be forwarded, and the job inherits no file descriptor above 2.
+ * and start the job itself. The JVM reserves SIGQUIT and SIGUSR2, so they cannot be forwarded, and
+ * the job inherits no file descriptor above 2.
  *
  * <p>A shutdown hook cannot tell which signal arrived, so this class uses {@code sun.misc.Signal}.
  * It does so by reflection, because the compiler's warning about {@code sun.misc} cannot be

@@ -17,7 +17,11 @@ import java.util.stream.Stream;
  * process group, and the groups that programs such as {@code timeout} create for their children.
  */
 final class Job {
-    /** A script that runs the command once the {@link Watchdog} has written a line to a pipe, the <em>gate</em>. If the pipe closes first, the script exits, so the command never runs without a watchdog. */
+    /**
+     * A script that runs the command once the {@link Watchdog} has written a line to a pipe, the
+     * <em>gate</em>. If the pipe closes first, the script exits, so the command never runs without
+     * a watchdog.
+     */
     private static final String GATE_SCRIPT = "read -r _ <\"$1\" && shift && exec -- \"$@\"";
 
     private final long id;
@@ -91,7 +95,8 @@ final class Job {
     }
 
     /**
-     * Whether one of the job's processes has moved to another cgroup, as Snap applications do. Signals sent to this JVM's cgroup do not reach such a process.
+     * Whether one of the job's processes has moved to another cgroup, as Snap applications do.
+     * Signals sent to this JVM's cgroup do not reach such a process.
      */
     boolean hasLeftControlGroup() throws IOException {
         return processes().stream().anyMatch(Job::isInOtherControlGroup);

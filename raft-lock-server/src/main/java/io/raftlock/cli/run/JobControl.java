@@ -6,7 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Creates a <em>job</em> (a command and all the processes that it starts), and receives the signals meant for it. An instance represents the process that the user started: either the launcher shell or this JVM. */
+/**
+ * Creates a <em>job</em> (a command and all the processes that it starts), and receives the signals
+ * meant for it. An instance represents the process that the user started: either the launcher shell
+ * or this JVM.
+ */
 public interface JobControl extends AutoCloseable {
     /** The state of the process that the user started. */
     enum State {
@@ -24,7 +28,10 @@ public interface JobControl extends AutoCloseable {
         return launcher == null ? new DirectControl() : Launcher.connect(launcher);
     }
 
-    /** Whether the arguments are kept intact, so that the command gets them byte for byte in any locale. */
+    /**
+     * Whether the arguments are kept intact, so that the command gets them byte for byte in any
+     * locale.
+     */
     boolean keepsArguments();
 
     /** Starts queuing signals for {@link #awaitSignal}. Until then, they terminate this process. */
@@ -39,9 +46,10 @@ public interface JobControl extends AutoCloseable {
      * Returns a job that is waiting to start.
      *
      * @param gate a pipe from which the job reads a line before it runs the command
-     * @param command the command and its arguments, which must be the last arguments of this process
- * @param token the fencing token to pass to the command
- * @param lock the lock name to pass to the command
+     * @param command the command and its arguments, which must be the last arguments of this
+     *     process
+     * @param token the fencing token to pass to the command
+     * @param lock the lock name to pass to the command
      */
     Job prepare(Path gate, List<String> command, long token, String lock) throws IOException;
 

@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
  * already forked the job, so that the job inherits everything from the caller and nothing from the
  * JVM.
  *
- * <p>The shell reports {@code signal NAME}, {@code broadcast NAME} (a signal sent to every process) and the job's {@code exit CODE}
- * on one pipe, which a dedicated thread reads. The job reads its fencing token, lock name and other start parameters from a second pipe.
+ * <p>The shell reports {@code signal NAME}, {@code broadcast NAME} (a signal sent to every process)
+ * and the job's {@code exit CODE} on one pipe, which a dedicated thread reads. The job reads its
+ * fencing token, lock name and other start parameters from a second pipe.
  */
 final class Launcher implements JobControl {
     /**
@@ -57,7 +58,8 @@ final class Launcher implements JobControl {
                         Long.parseLong(parts[1]),
                         descriptorPath(parts[3]));
         FileReader events = new FileReader(descriptorPath(parts[2]), StandardCharsets.US_ASCII);
-        Thread reader = new Thread(() -> launcher.readEvents(new BufferedReader(events)), "launcher");
+        Thread reader =
+                new Thread(() -> launcher.readEvents(new BufferedReader(events)), "launcher");
         reader.setDaemon(true);
         reader.start();
         return launcher;
@@ -135,7 +137,10 @@ final class Launcher implements JobControl {
         return new Job(jobPid, () -> jobHandle.ifPresent(ProcessHandle::destroyForcibly), exitCode);
     }
 
-    /** Does nothing. Signals continue to be caught, so that they cannot terminate this process before it has released the lock. */
+    /**
+     * Does nothing. Signals continue to be caught, so that they cannot terminate this process
+     * before it has released the lock.
+     */
     @Override
     public void close() {}
 }

@@ -15,7 +15,8 @@ import java.util.concurrent.CompletionException;
 /**
  * Acquires a lock and runs a command under it. The caller releases the lock by closing its client.
  *
- * @param lock the lock or permit to acquire, either {@linkplain Wanted#within within a timeout} or {@linkplain Wanted#withoutLimit without one}
+ * @param lock the lock or permit to acquire, either {@linkplain Wanted#within within a timeout} or
+ *     {@linkplain Wanted#withoutLimit without one}
  * @param ttl the TTL of the client's session
  * @param conflictCode the exit code to use if another owner holds the lock
  */
@@ -41,11 +42,13 @@ public record LockedRun(
                                 .filter(ForwardedSignal::isFatal);
                 JobControl.State state = control.state();
                 if (signal.isPresent() || state == JobControl.State.GONE) {
-                    return signal.map(ForwardedSignal::exitCode).orElse(ForwardedSignal.SIGKILL_EXIT_CODE);
+                    return signal.map(ForwardedSignal::exitCode)
+                            .orElse(ForwardedSignal.SIGKILL_EXIT_CODE);
                 }
                 if (state == JobControl.State.RUNNING) {
                     lastRunningNanos = System.nanoTime();
-                    if (pendingGrant.isDone() && pendingGrant.join().filter(this::needsRenewal).isEmpty()) {
+                    if (pendingGrant.isDone()
+                            && pendingGrant.join().filter(this::needsRenewal).isEmpty()) {
                         return run(command, pendingGrant.join(), watchdog);
                     }
                 } else if (System.nanoTime() - lastRunningNanos > ttl.toNanos()) {

@@ -5,12 +5,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds signals briefly before they are forwarded to the job, and merges duplicate reports of a signal. A broadcast (a signal sent to every process) reaches the
- * processes one at a time, so it takes a moment after the first report to learn whether the job
- * also received the signal. For use by one thread.
+ * Holds signals briefly before they are forwarded to the job, and merges duplicate reports of a
+ * signal. A broadcast (a signal sent to every process) reaches the processes one at a time, so it
+ * takes a moment after the first report to learn whether the job also received the signal. For use
+ * by one thread.
  */
 final class PendingSignals {
-    /** How long a broadcast may take to reach every process, in hundredths of a second. After this time, a signal is <em>settled</em>: no more reports of it are expected. */
+    /**
+     * How long a broadcast may take to reach every process, in hundredths of a second. After this
+     * time, a signal is <em>settled</em>: no more reports of it are expected.
+     */
     static final long SETTLE_CENTIS = 25;
 
     private record PendingSignal(ReceivedSignal received, long dueCentis) {}
@@ -20,9 +24,11 @@ final class PendingSignals {
     void add(ReceivedSignal received, long nowCentis) {
         PendingSignal firstReport = pendingBySignal.get(received.signal());
         if (firstReport == null) {
-            pendingBySignal.put(received.signal(), new PendingSignal(received, nowCentis + SETTLE_CENTIS));
+            pendingBySignal.put(
+                    received.signal(), new PendingSignal(received, nowCentis + SETTLE_CENTIS));
         } else if (received.isBroadcast()) {
-            pendingBySignal.put(received.signal(), new PendingSignal(received, firstReport.dueCentis()));
+            pendingBySignal.put(
+                    received.signal(), new PendingSignal(received, firstReport.dueCentis()));
         }
     }
 

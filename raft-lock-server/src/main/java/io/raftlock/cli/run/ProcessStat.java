@@ -6,7 +6,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Selected fields of {@code /proc/PID/stat}: the state letter, the POSIX session id and the number of threads. */
+/**
+ * Selected fields of {@code /proc/PID/stat}: the state letter, the POSIX session id and the number
+ * of threads.
+ */
 record ProcessStat(char state, long session, long threads) {
     // Field indexes, starting after the command name.
     private static final int STATE = 0;
@@ -37,7 +40,7 @@ record ProcessStat(char state, long session, long threads) {
         return state != 'Z' || threads > 1;
     }
 
-/** Whether the process is suspended by a signal such as SIGSTOP. */
+    /** Whether the process is suspended by a signal such as SIGSTOP. */
     boolean isStopped() {
         return state == 'T';
     }

@@ -16,7 +16,10 @@ public interface RunListener {
     /** Called if the lock was not acquired in time. The command has not run. */
     void notAcquired();
 
-    /** Called if the run is abandoned before the command starts, for a reason other than another owner holding the lock. */
+    /**
+     * Called if the run is abandoned before the command starts, for a reason other than another
+     * owner holding the lock.
+     */
     void abandoned(String why);
 
     /** Called once the command and all its processes have exited. */

@@ -14,13 +14,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Supervises a job until its last process has exited: sends lease deadlines to the {@link Watchdog},
- * forwards signals, and kills the job if the watchdog dies. For use by one thread.
+ * Supervises a job until its last process has exited: sends lease deadlines to the {@link
+ * Watchdog}, forwards signals, and kills the job if the watchdog dies. For use by one thread.
  */
 final class Supervisor {
     static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** How long to wait to learn why the lock is being lost. The client shortens the lease slightly before it reports the reason. */
+    /**
+     * How long to wait to learn why the lock is being lost. The client shortens the lease slightly
+     * before it reports the reason.
+     */
     private static final long REASON_TIMEOUT_MILLIS = 100;
 
     private final LockGrant grant;
@@ -34,11 +37,14 @@ final class Supervisor {
     private boolean isLockLost;
 
     /**
-     * Whether SIGTERM was received. If so, the sender decides how long processes may outlive the command, and {@link #killLeftoversCentis} is not scheduled.
+     * Whether SIGTERM was received. If so, the sender decides how long processes may outlive the
+     * command, and {@link #killLeftoversCentis} is not scheduled.
      */
     private boolean hasReceivedSigterm;
 
-/** When the command was first seen to have exited, on the clock of {@link Deadlines#nowCentis}. */
+    /**
+     * When the command was first seen to have exited, on the clock of {@link Deadlines#nowCentis}.
+     */
     private long commandEndCentis = Long.MAX_VALUE;
 
     /** When to kill the processes that outlive the command. */
@@ -113,7 +119,8 @@ final class Supervisor {
             }
             long nowCentis = Deadlines.nowCentis();
             boolean isWatchdogAlive = watchdog.isAlive();
-            boolean isExpired = nowCentis >= nextDeadlines.killCentis() || watchdog.hasDeadlinePassed();
+            boolean isExpired =
+                    nowCentis >= nextDeadlines.killCentis() || watchdog.hasDeadlinePassed();
             boolean mustKill =
                     !isWatchdogAlive
                             || nowCentis
@@ -136,7 +143,10 @@ final class Supervisor {
         }
     }
 
-    /** Waits up to {@link #POLL_INTERVAL} for a signal, and forwards the signals that the job has not received. */
+    /**
+     * Waits up to {@link #POLL_INTERVAL} for a signal, and forwards the signals that the job has
+     * not received.
+     */
     private void forwardSignals(Job job) throws IOException, InterruptedException {
         Optional<ReceivedSignal> received = control.awaitSignal(POLL_INTERVAL);
         long nowCentis = Deadlines.nowCentis();
@@ -152,7 +162,9 @@ final class Supervisor {
     }
 
     /**
-     * Starts the termination grace period of processes that outlive the command. Does nothing until shortly after the command has exited, because the command may have died of a SIGTERM that has not been reported yet.
+     * Starts the termination grace period of processes that outlive the command. Does nothing until
+     * shortly after the command has exited, because the command may have died of a SIGTERM that has
+     * not been reported yet.
      */
     private void terminateLeftoverProcesses(long nowCentis, Deadlines deadlines) {
         commandEndCentis = Math.min(commandEndCentis, nowCentis);

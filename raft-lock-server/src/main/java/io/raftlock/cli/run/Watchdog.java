@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A small process that enforces a job's {@link Deadlines}, even if this JVM is paused or dead. The watchdog
- * runs in its own POSIX session, so signals that a terminal or shell sends to this JVM do not reach
- * it. It reads one instruction per line, and treats end of input as the death of this JVM. For use
- * by one thread.
+ * A small process that enforces a job's {@link Deadlines}, even if this JVM is paused or dead. The
+ * watchdog runs in its own POSIX session, so signals that a terminal or shell sends to this JVM do
+ * not reach it. It reads one instruction per line, and treats end of input as the death of this
+ * JVM. For use by one thread.
  */
 final class Watchdog implements AutoCloseable {
     private static final long EXIT_TIMEOUT_SECONDS = 2;
@@ -45,7 +45,8 @@ final class Watchdog implements AutoCloseable {
     }
 
     /**
-     * Returns the pipe on which a job waits for {@link #startJob}. The pipe closes when the watchdog exits.
+     * Returns the pipe on which a job waits for {@link #startJob}. The pipe closes when the
+     * watchdog exits.
      */
     Path gate() {
         return Path.of("/proc/" + process.pid() + "/fd/4");
@@ -91,8 +92,8 @@ final class Watchdog implements AutoCloseable {
     }
 
     /**
-     * Tells the watchdog to kill the job and exit. The watchdog kills whole process groups, so a concurrent
-     * fork cannot escape.
+     * Tells the watchdog to kill the job and exit. The watchdog kills whole process groups, so a
+     * concurrent fork cannot escape.
      */
     void killJob() throws InterruptedException {
         send("kill");

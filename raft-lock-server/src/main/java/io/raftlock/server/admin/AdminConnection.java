@@ -37,7 +37,8 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpRequest request) {
         if (!ctx.channel().isWritable()) {
-            CONNECTION_LOG.close(ctx.channel(), "it keeps sending requests without reading the responses");
+            CONNECTION_LOG.close(
+                    ctx.channel(), "it keeps sending requests without reading the responses");
             return;
         }
         if (request.decoderResult().isSuccess() && hasBody(request)) {
@@ -55,7 +56,8 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
     }
 
     /**
-     * Returns whether the request declares a body. No endpoint reads a body, so the response is sent without waiting for the body to arrive.
+     * Returns whether the request declares a body. No endpoint reads a body, so the response is
+     * sent without waiting for the body to arrive.
      */
     private static boolean hasBody(HttpRequest request) {
         return HttpUtil.getContentLength(request, 0L) > 0

@@ -31,7 +31,9 @@ public final class AdminListener implements AutoCloseable {
     /** The connection limit. This port does not authenticate, so any connection may be evicted. */
     private final ConnectionLimit limit =
             new ConnectionLimit(
-                    MAX_CONNECTIONS, AdminConnection.CONNECTION_LOG, FileDescriptors.Use.MONITORING::admit);
+                    MAX_CONNECTIONS,
+                    AdminConnection.CONNECTION_LOG,
+                    FileDescriptors.Use.MONITORING::admit);
 
     /**
      * Binds the port and serves it.

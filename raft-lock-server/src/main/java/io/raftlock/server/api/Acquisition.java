@@ -18,13 +18,16 @@ import java.util.concurrent.Future;
  * One HTTP attempt at an acquire. It sends the request, waits, and then <em>settles</em> the
  * acquire by either accepting the grant or giving up. Owned by the API's thread.
  *
- * <p>Another attempt at the same acquire may be in progress at another node. Cancelling a granted acquire releases the lock, so an attempt that gives up must not cancel a grant that the other attempt has already reported to the caller. Both ways of settling
- * therefore use the {@linkplain RequestNumber#spare spare request number}, under which the cluster
- * executes only one command: giving up cancels the acquire, and accepting sends a no-op cancel. A
- * keep-alive then reveals which of the two commands was executed.
+ * <p>Another attempt at the same acquire may be in progress at another node. Cancelling a granted
+ * acquire releases the lock, so an attempt that gives up must not cancel a grant that the other
+ * attempt has already reported to the caller. Both ways of settling therefore use the {@linkplain
+ * RequestNumber#spare spare request number}, under which the cluster executes only one command:
+ * giving up cancels the acquire, and accepting sends a no-op cancel. A keep-alive then reveals
+ * which of the two commands was executed.
  *
  * <p>If the caller disconnects or wants to keep its place in the queue, the attempt leaves the
- * acquire unsettled. The leader then cancels the acquire with the spare number, unless a retry resumes polling within the reconnect grace period.
+ * acquire unsettled. The leader then cancels the acquire with the spare number, unless a retry
+ * resumes polling within the reconnect grace period.
  */
 final class Acquisition {
     /** A request number that matches no acquire, so that cancelling it has no effect. */
@@ -33,7 +36,10 @@ final class Acquisition {
     private static final long MIN_POLL_MILLIS = 100;
     private static final long MAX_POLL_MILLIS = 1_000;
 
-    /** The reasons for ending a wait that are passed on to the caller. Any other reason is reported as "not granted". */
+    /**
+     * The reasons for ending a wait that are passed on to the caller. Any other reason is reported
+     * as "not granted".
+     */
     private static final List<ErrorCode> REPORTED_REFUSALS =
             List.of(ErrorCode.TOO_MANY_PERMITS, ErrorCode.DENIED, ErrorCode.DEADLOCK);
 
@@ -114,7 +120,8 @@ final class Acquisition {
      * Returns the keep-alive response that shows how the acquire was settled, or empty if it was
      * left unsettled.
      */
-    private CompletableFuture<Optional<Response.KeptAlive>> settleOrLeaveForRetry(boolean isGranted) {
+    private CompletableFuture<Optional<Response.KeptAlive>> settleOrLeaveForRetry(
+            boolean isGranted) {
         if (isGranted && !call.disconnected().isDone()) {
             return settleAndConfirm(true);
         }
@@ -126,7 +133,8 @@ final class Acquisition {
                             boolean isHeld = !keptAlive.grants().isEmpty();
                             if (!gateway.leaderExpiresAcquires()
                                     || keptAlive.gone().contains(number.value())
-                                    || ((isHeld || !keepsPlaceInQueue) && !call.disconnected().isDone())) {
+                                    || ((isHeld || !keepsPlaceInQueue)
+                                            && !call.disconnected().isDone())) {
                                 return settleAndConfirm(isHeld);
                             }
                             gateway.reportCallerLeft(call.caller(), session, number.value());
@@ -171,7 +179,8 @@ final class Acquisition {
     }
 
     /**
-     * Schedules a poll. Polling keeps the session alive, and detects a result whose push was lost when a connection to the leader closed.
+     * Schedules a poll. Polling keeps the session alive, and detects a result whose push was lost
+     * when a connection to the leader closed.
      */
     private void pollLater() {
         gateway.schedule(
@@ -222,7 +231,10 @@ final class Acquisition {
         }
         return keptAlive.grants().stream()
                 .findFirst()
-                .flatMap(grant -> new HoldKey(number.value(), grant.token(), lock.name()).jsonIfHeld(keptAlive))
+                .flatMap(
+                        grant ->
+                                new HoldKey(number.value(), grant.token(), lock.name())
+                                        .jsonIfHeld(keptAlive))
                 .orElseThrow(
                         () ->
                                 new ApiError(

@@ -103,7 +103,10 @@ final class ApiError extends RuntimeException {
         };
     }
 
-    /** Returns the error to report if an earlier step of the request may have taken effect. That is {@code OUTCOME_UNKNOWN}, unless the session has expired. */
+    /**
+     * Returns the error to report if an earlier step of the request may have taken effect. That is
+     * {@code OUTCOME_UNKNOWN}, unless the session has expired.
+     */
     ApiError asUnknownOutcome() {
         return is(ErrorCode.SESSION_EXPIRED) || is(Code.OUTCOME_UNKNOWN)
                 ? this

@@ -17,6 +17,8 @@ public interface ApiNode {
     /** Returns the progress report that shows whether the cluster can grant locks. */
     Response.Progress progress();
 
-    /** Returns the samples for the console's charts that were taken after the given wall-clock time. */
+    /**
+     * Returns the samples for the console's charts that were taken after the given wall-clock time.
+     */
     Activity activity(long afterMillis);
 }

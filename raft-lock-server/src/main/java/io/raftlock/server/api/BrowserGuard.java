@@ -53,7 +53,8 @@ final class BrowserGuard {
     }
 
     /**
-     * Refuses cross-origin requests. Both HTTP and HTTPS origins are accepted, because a proxy may terminate TLS.
+     * Refuses cross-origin requests. Both HTTP and HTTPS origins are accepted, because a proxy may
+     * terminate TLS.
      */
     static void requireOwnOrigin(HttpHeaders headers) {
         String host = headers.get(HttpHeaderNames.HOST, "");
@@ -70,7 +71,10 @@ final class BrowserGuard {
         }
     }
 
-    /** Requires the JSON content type, which an HTML form cannot send. A browser sends JSON to another site only after a CORS preflight request, which this API never approves. */
+    /**
+     * Requires the JSON content type, which an HTML form cannot send. A browser sends JSON to
+     * another site only after a CORS preflight request, which this API never approves.
+     */
     static void requireJson(HttpHeaders headers) {
         String type = headers.get(HttpHeaderNames.CONTENT_TYPE, "").split(";", 2)[0].strip();
         if (!type.equalsIgnoreCase(Replies.JSON)) {

@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * One HTTP attempt to cancel an acquire. An acquire's request number depends on its lock mode, so this class
- * tries the number for every mode, regardless of the mode that the caller specified. Owned by the API's thread.
+ * One HTTP attempt to cancel an acquire. An acquire's request number depends on its lock mode, so
+ * this class tries the number for every mode, regardless of the mode that the caller specified.
+ * Owned by the API's thread.
  */
 final class Cancellation {
     private final Gateway gateway;
@@ -53,7 +54,11 @@ final class Cancellation {
     private CompletableFuture<List<RequestNumber>> findLiveAcquires() {
         List<Long> numbers = candidateNumbers.stream().map(RequestNumber::value).toList();
         return gateway.keepAlive(call.caller(), session, numbers)
-                .thenApply(keptAlive -> candidateNumbers.stream().filter(each -> isLive(each, keptAlive)).toList());
+                .thenApply(
+                        keptAlive ->
+                                candidateNumbers.stream()
+                                        .filter(each -> isLive(each, keptAlive))
+                                        .toList());
     }
 
     /**
@@ -71,7 +76,8 @@ final class Cancellation {
     }
 
     /**
-     * Cancels in advance using the acquire's {@linkplain RequestNumber#spare spare number}. Using that number rather than a new one keeps the session's stored responses within their limit.
+     * Cancels in advance using the acquire's {@linkplain RequestNumber#spare spare number}. Using
+     * that number rather than a new one keeps the session's stored responses within their limit.
      */
     private CompletableFuture<Response> cancelInAdvance(RequestNumber acquire) {
         long answeredUpTo =

@@ -8,7 +8,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Limits the number of HTTP connections. At the limit, a new connection evicts an idle one, so idle connections cannot lock callers out. Owned by the API's thread.
+ * Limits the number of HTTP connections. At the limit, a new connection evicts an idle one, so idle
+ * connections cannot lock callers out. Owned by the API's thread.
  */
 final class Connections {
     private final int maxConnections;

@@ -158,8 +158,11 @@ final class Fields {
         return value.textValue();
     }
 
-    /** Returns a string field that must match the pattern.
- * @param expected a description of the valid values, for the error message */
+    /**
+     * Returns a string field that must match the pattern.
+     *
+     * @param expected a description of the valid values, for the error message
+     */
     String matching(String field, Pattern pattern, String expected) {
         String text = text(field);
         if (!pattern.matcher(text).matches()) {

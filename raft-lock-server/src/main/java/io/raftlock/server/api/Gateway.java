@@ -75,8 +75,12 @@ final class Gateway {
                 .thenApply(Response.KeptAlive.class::cast);
     }
 
-    /** Registers a watcher for the messages that the leader pushes to this node for the session, until {@code watchEnded} completes.
- * @param number the request number of the acquire that the watcher awaits */
+    /**
+     * Registers a watcher for the messages that the leader pushes to this node for the session,
+     * until {@code watchEnded} completes.
+     *
+     * @param number the request number of the acquire that the watcher awaits
+     */
     void watch(
             SessionKey session,
             long number,
@@ -95,8 +99,8 @@ final class Gateway {
     }
 
     /**
-     * Tells the leader that the caller has stopped waiting, unless a retry of the acquire is waiting at this
-     * node.
+     * Tells the leader that the caller has stopped waiting, unless a retry of the acquire is
+     * waiting at this node.
      */
     void reportCallerLeft(HttpCaller caller, SessionKey session, long number) {
         if (!watchers.getOrDefault(session.secret(), Map.of()).containsValue(number)) {
@@ -106,7 +110,10 @@ final class Gateway {
         }
     }
 
-    /** Returns whether the session can keep a connection to the leader open while it waits for a lock. Without a connection, the grant could not be pushed and would be noticed late. */
+    /**
+     * Returns whether the session can keep a connection to the leader open while it waits for a
+     * lock. Without a connection, the grant could not be pushed and would be noticed late.
+     */
     boolean hasRoomToWait(SessionKey session) {
         return watchers.containsKey(session.secret())
                 || watchers.size() < links.maxWaitingSessions();

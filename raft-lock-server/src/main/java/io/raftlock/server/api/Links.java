@@ -83,7 +83,10 @@ final class Links {
         return link;
     }
 
-    /** Returns the current leadership. If the leader has changed, closes all links, so that their requests are retried. */
+    /**
+     * Returns the current leadership. If the leader has changed, closes all links, so that their
+     * requests are retried.
+     */
     private Leadership refreshLeadership() {
         Leadership leadership = node.leadership();
         if (!leadership.leaderId().equals(leaderId)) {
@@ -94,8 +97,8 @@ final class Links {
     }
 
     /**
-     * Schedules a check for a leader change, which repeats while responses are pending. Polling is needed because links to an
-     * unresponsive leader stay open.
+     * Schedules a check for a leader change, which repeats while responses are pending. Polling is
+     * needed because links to an unresponsive leader stay open.
      */
     private void scheduleLeaderCheck() {
         if (!isLeaderCheckScheduled && !platform.isStopping()) {
@@ -124,8 +127,8 @@ final class Links {
     }
 
     /**
-     * Returns how many sessions may wait for locks at once. The remaining links are kept for the releases that the
-     * waiting sessions depend on.
+     * Returns how many sessions may wait for locks at once. The remaining links are kept for the
+     * releases that the waiting sessions depend on.
      */
     int maxWaitingSessions() {
         return maxLinks - maxLinks / 4;

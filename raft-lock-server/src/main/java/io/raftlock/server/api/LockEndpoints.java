@@ -137,8 +137,8 @@ final class LockEndpoints {
     }
 
     /**
-     * Reads the hold's current state. The response to the extension is not enough: a retry gets the original response, and the hold may have
-     * changed since.
+     * Reads the hold's current state. The response to the extension is not enough: a retry gets the
+     * original response, and the hold may have changed since.
      */
     private CompletableFuture<ObjectNode> readCurrentHold(
             HttpCaller caller, SessionKey session, HoldKey hold) {

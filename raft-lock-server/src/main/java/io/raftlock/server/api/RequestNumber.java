@@ -26,7 +26,10 @@ record RequestNumber(long value) {
         return fields.number(field, 1, Integer.MAX_VALUE);
     }
 
-    /** Returns the spare request number, which is reserved for one follow-up to this request, such as cancelling an acquire. */
+    /**
+     * Returns the spare request number, which is reserved for one follow-up to this request, such
+     * as cancelling an acquire.
+     */
     long spare() {
         return HttpNumbers.spare(value);
     }

@@ -87,7 +87,8 @@ final class Routes {
     }
 
     /**
-     * Serves a health probe. Ignores host, origin, credentials and query, because load balancers send arbitrary values for them.
+     * Serves a health probe. Ignores host, origin, credentials and query, because load balancers
+     * send arbitrary values for them.
      */
     private static CompletableFuture<FullHttpResponse> probe(
             Endpoint endpoint, Channel channel, CompletableFuture<Boolean> disconnected) {

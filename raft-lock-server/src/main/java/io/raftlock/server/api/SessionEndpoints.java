@@ -25,7 +25,10 @@ final class SessionEndpoints {
     private final Gateway gateway;
     private final SecureRandom random = new SecureRandom();
 
-    /** The number of large keep-alives that await the leader's response. It is limited because their callers have not been authenticated yet. */
+    /**
+     * The number of large keep-alives that await the leader's response. It is limited because their
+     * callers have not been authenticated yet.
+     */
     private int largeKeepAlives;
 
     SessionEndpoints(Gateway gateway) {
@@ -108,7 +111,9 @@ final class SessionEndpoints {
         ArrayNode held = json.putArray("held");
         ArrayNode lost = json.putArray("lost");
         holds.forEach(
-                hold -> hold.jsonIfHeld(keptAlive).ifPresentOrElse(held::add, () -> lost.add(hold.text())));
+                hold ->
+                        hold.jsonIfHeld(keptAlive)
+                                .ifPresentOrElse(held::add, () -> lost.add(hold.text())));
         return json;
     }
 

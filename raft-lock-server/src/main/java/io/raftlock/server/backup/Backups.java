@@ -23,8 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Serves backups to operators in parts. Each backup is spooled to a file in the data directory. The file is deleted after a minute without reads. A fully read file is also deleted when the next backup begins. A
- * dedicated thread owns the files; requests may come from any thread.
+ * Serves backups to operators in parts. Each backup is spooled to a file in the data directory. The
+ * file is deleted after a minute without reads. A fully read file is also deleted when the next
+ * backup begins. A dedicated thread owns the files; requests may come from any thread.
  */
 public final class Backups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);

@@ -14,15 +14,19 @@ import java.util.OptionalLong;
 
 /**
  * Builds the initial state of a cluster that replaces a lost one. The state has no sessions and no
- * holds other than reservations, which are holds without a session. 
- * 
- * <p>The state is built from a <em>copy</em> of the lost cluster's state: a backup, or the disk of a surviving node. New tokens must exceed all that the lost cluster issued, including those issued after the copy was made, so their base is derived from the wall clock.
+ * holds other than reservations, which are holds without a session.
+ *
+ * <p>The state is built from a <em>copy</em> of the lost cluster's state: a backup, or the disk of
+ * a surviving node. New tokens must exceed all that the lost cluster issued, including those issued
+ * after the copy was made, so their base is derived from the wall clock.
  */
 public final class FirstState {
     private static final long YEAR_2020_SECONDS = 1_577_836_800;
 
     /**
-     * The left shift that converts seconds to tokens. Each log entry spans 4,096 tokens, so the shift allows for 65,536 entries per second. No log reaches that rate, so tokens grow more slowly than {@link #tokensBefore}.
+     * The left shift that converts seconds to tokens. Each log entry spans 4,096 tokens, so the
+     * shift allows for 65,536 entries per second. No log reaches that rate, so tokens grow more
+     * slowly than {@link #tokensBefore}.
      */
     private static final int TOKEN_BITS_PER_SECOND = 28;
 
@@ -39,12 +43,14 @@ public final class FirstState {
     private FirstState() {}
 
     /**
-     * Returns the epoch base: the number above which the new cluster's tokens and session ids start.
+     * Returns the epoch base: the number above which the new cluster's tokens and session ids
+     * start.
      *
      * @param copyTime when the copy was made
      * @param highestToken an upper bound on the tokens granted before the copy was made
      * @param above the minimum base that the operator gave with {@code --above}, or empty
-     * @throws BackupException if {@code now} is before {@code copyTime} and the operator gave no minimum
+     * @throws BackupException if {@code now} is before {@code copyTime} and the operator gave no
+     *     minimum
      */
     public static long epochBase(
             Instant copyTime, long highestToken, Instant now, OptionalLong above)
@@ -114,13 +120,15 @@ public final class FirstState {
     }
 
     /**
-     * Returns the default restore grace period, during which no session can be opened. It must last as long as earlier clients may trust their holds, so it is the longest of:
-     * 
+     * Returns the default restore grace period, during which no session can be opened. It must last
+     * as long as earlier clients may trust their holds, so it is the longest of:
+     *
      * <ul>
-     * <li>the TTL of any session in the copy;
-     * <li>the restore grace period configured for Redis keys;
-     * <li>the remainder of the lost cluster's own restore grace period, if it was itself restored;
-     * <li>the default session TTL.
+     *   <li>the TTL of any session in the copy;
+     *   <li>the restore grace period configured for Redis keys;
+     *   <li>the remainder of the lost cluster's own restore grace period, if it was itself
+     *       restored;
+     *   <li>the default session TTL.
      * </ul>
      */
     public static long graceMillis(Snapshot copy) {
@@ -128,6 +136,10 @@ public final class FirstState {
         long redisGraceMillis = copy.keyLimits().graceMillis();
         return copy.sessions().stream()
                 .mapToLong(SessionRecord::ttlMillis)
-                .reduce(Math.max(MIN_RESTORE_GRACE_MILLIS, Math.max(remainingGraceMillis, redisGraceMillis)), Math::max);
+                .reduce(
+                        Math.max(
+                                MIN_RESTORE_GRACE_MILLIS,
+                                Math.max(remainingGraceMillis, redisGraceMillis)),
+                        Math::max);
     }
 }

@@ -56,7 +56,10 @@ public final class Founder implements AutoCloseable {
                 OfflineDirectory.open(config.dataDir(), config.cluster(), config.nodeId()));
     }
 
-    /** Whether an earlier call to {@link #found} was interrupted, and {@link #open} has finished its work. */
+    /**
+     * Whether an earlier call to {@link #found} was interrupted, and {@link #open} has finished its
+     * work.
+     */
     public boolean wasInterrupted() {
         return directory.wasInterrupted();
     }
@@ -113,8 +116,8 @@ public final class Founder implements AutoCloseable {
     /**
      * Prepares a temporary node to issue higher tokens than any cluster has issued so far. A new
      * node gets the token base of a restored cluster, without a restore grace period. An existing
-     * node keeps its state, and its log skips ahead to an index that yields such tokens. Does nothing if the cluster has other members
-     * or the data is damaged; startup reports the damage.
+     * node keeps its state, and its log skips ahead to an index that yields such tokens. Does
+     * nothing if the cluster has other members or the data is damaged; startup reports the damage.
      */
     public void raiseTokensToClock() throws NodeStartException {
         if (config.members().size() > 1) {
@@ -150,7 +153,8 @@ public final class Founder implements AutoCloseable {
                 .withSteps(addSteps);
     }
 
-    private static MemberRecord memberRecord(ServerConfig.Member member, String diskId, int incarnation) {
+    private static MemberRecord memberRecord(
+            ServerConfig.Member member, String diskId, int incarnation) {
         return new MemberRecord(
                 member.id(),
                 diskId,

@@ -35,7 +35,8 @@ public final class ConfigKeys {
     private static final int MAX_MIB = 1 << 20;
 
     /**
-     * The minimum value of {@code hold-format}, the setting that caps the log format during an upgrade. A restore cannot write an older format.
+     * The minimum value of {@code hold-format}, the setting that caps the log format during an
+     * upgrade. A restore cannot write an older format.
      */
     private static final int MIN_HOLD_FORMAT = 6;
 
@@ -57,9 +58,7 @@ public final class ConfigKeys {
             setting(
                     ConfigKey.of("hold-format", ValueParsers::number, Formats.NEWEST)
                             .where(
-                                    format ->
-                                            format >= MIN_HOLD_FORMAT
-                                                    && format <= Formats.NEWEST,
+                                    format -> format >= MIN_HOLD_FORMAT && format <= Formats.NEWEST,
                                     "the log format of the previous release, from %d to %d"
                                             .formatted(MIN_HOLD_FORMAT, Formats.NEWEST)));
 

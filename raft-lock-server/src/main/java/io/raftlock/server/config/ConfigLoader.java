@@ -18,6 +18,7 @@ public final class ConfigLoader {
     private final @Nullable Path file;
     private final @Nullable ConfigYaml yaml;
     private final ConfigVariables variables;
+
     /** Takes a key and its text, and expands the variables in text that came from the file. */
     private final BinaryOperator<String> expansion;
 
@@ -123,7 +124,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * Returns a warning for each value in the file that YAML misreads, because it is unquoted and starts like an alias, anchor or tag.
+     * Returns a warning for each value in the file that YAML misreads, because it is unquoted and
+     * starts like an alias, anchor or tag.
      */
     public List<String> misreadValues() {
         return yaml == null ? List.of() : yaml.misreadValues();
@@ -140,7 +142,9 @@ public final class ConfigLoader {
      * Annotates an error found after loading with the variable or file that set the offending key.
      */
     public ConfigException withSource(ConfigException error) {
-        return file == null || variables.sets(error.key()) ? error.withVariableName() : error.in(file, 0);
+        return file == null || variables.sets(error.key())
+                ? error.withVariableName()
+                : error.in(file, 0);
     }
 
     private ConfigException locate(ConfigException error) {

@@ -13,7 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The configuration from environment variables. For example, {@code RAFT_LOCK_SESSION_MIN_TTL} sets {@code session.min-ttl}. Variables take precedence over the file.
+ * The configuration from environment variables. For example, {@code RAFT_LOCK_SESSION_MIN_TTL} sets
+ * {@code session.min-ttl}. Variables take precedence over the file.
  */
 final class ConfigVariables {
     /** All keys, with dots between levels. A list counts as one key. */

@@ -51,7 +51,8 @@ final class ConfigYaml {
     }
 
     /**
-     * Returns a warning for each value that YAML misreads, because it is unquoted and starts like an alias, anchor or tag. The warning omits the value, which may be a secret.
+     * Returns a warning for each value that YAML misreads, because it is unquoted and starts like
+     * an alias, anchor or tag. The warning omits the value, which may be a secret.
      */
     List<String> misreadValues() {
         return locations.indicators().entrySet().stream()

@@ -58,7 +58,8 @@ final class KeyLocations {
     }
 
     /**
-     * Returns, by key, the YAML indicator ({@code *}, {@code &} or {@code !}) of each value that starts with one.
+     * Returns, by key, the YAML indicator ({@code *}, {@code &} or {@code !}) of each value that
+     * starts with one.
      */
     Map<String, Character> indicators() {
         return Collections.unmodifiableMap(indicators);

@@ -18,7 +18,8 @@ record MissingSpace(int line, String key, String value) {
                     .collect(Collectors.joining("|"));
 
     private static final Pattern KEY_WITHOUT_SPACE =
-            Pattern.compile("(?:[\\p{Z}\\t-]*|[^#]*[{,]\\s*)(" + ANY_KEY_REGEX + "):([^\\s,}][^,}]*).*");
+            Pattern.compile(
+                    "(?:[\\p{Z}\\t-]*|[^#]*[{,]\\s*)(" + ANY_KEY_REGEX + "):([^\\s,}][^,}]*).*");
 
     /** Finds the first missing space in a configuration that failed to parse. */
     static Optional<MissingSpace> in(String yaml) {

@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /**
  * The whole configuration of a node: a {@link ServerConfig}, and the settings that were added
- * later. These are kept separately because a public record cannot gain components without breaking applications.
+ * later. These are kept separately because a public record cannot gain components without breaking
+ * applications.
  */
 public final class NodeConfig {
     private static final Duration DEFAULT_REDIS_RESTORE_GRACE = Duration.ofMinutes(10);
@@ -75,7 +76,10 @@ public final class NodeConfig {
                 get(ConfigKeys.REDIS_ALLOW_NO_EXPIRY));
     }
 
-    /** Returns the restore grace period for Redis keys: how long a restored cluster waits for clients that may still hold keys of the lost cluster. */
+    /**
+     * Returns the restore grace period for Redis keys: how long a restored cluster waits for
+     * clients that may still hold keys of the lost cluster.
+     */
     public Duration redisRestoreGrace() {
         return settings.containsKey(ConfigKeys.REDIS_MAX_TTL.name())
                 ? get(ConfigKeys.REDIS_MAX_TTL)
@@ -97,14 +101,20 @@ public final class NodeConfig {
                 : bindAddress;
     }
 
-    /** Whether the node needs TLS and authentication. Unlike {@link ServerConfig#needsProtection}, this also considers the Redis port. */
+    /**
+     * Whether the node needs TLS and authentication. Unlike {@link ServerConfig#needsProtection},
+     * this also considers the Redis port.
+     */
     public boolean needsProtection() {
         return server.needsProtection()
                 || (!server.insecure()
                         && redis().address().filter(address -> !address.isLoopback()).isPresent());
     }
 
-    /** Describes how the node is exposed without TLS, if it is. Unlike {@link ServerConfig#exposure}, this also considers the Redis port. */
+    /**
+     * Describes how the node is exposed without TLS, if it is. Unlike {@link
+     * ServerConfig#exposure}, this also considers the Redis port.
+     */
     public Optional<String> exposure() {
         return needsProtection() ? server.plaintextWarning() : Optional.empty();
     }

@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The settings of the Redis port. The limits on keys are taken from the leader's configuration, even if the leader has no Redis port.
+ * The settings of the Redis port. The limits on keys are taken from the leader's configuration,
+ * even if the leader has no Redis port.
  *
  * @param address where this node serves Redis clients, if at all
  * @param maxTtl the maximum remaining lifetime of a key

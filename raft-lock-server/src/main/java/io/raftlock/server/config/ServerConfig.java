@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * @param clientAddress where this node listens for clients
  * @param adminAddress where this node serves health and metrics over HTTP, if at all
  * @param apiAddress where this node serves the HTTP API and the console, if at all
- * @param apiHosts additional host names under which the API may be called without TLS, in lower case
+ * @param apiHosts additional host names under which the API may be called without TLS, in lower
+ *     case
  * @param adminSecret the secret with which operators can change the cluster or read a backup; users
  *     with the right to administer do not need it
  * @param tls the TLS settings for all ports, if any
@@ -207,7 +208,10 @@ public record ServerConfig(
         return memberOf(nodeId, members);
     }
 
-    /** Whether this node needs TLS and authentication: other machines can reach it, and {@link #insecure} is not set. */
+    /**
+     * Whether this node needs TLS and authentication: other machines can reach it, and {@link
+     * #insecure} is not set.
+     */
     public boolean needsProtection() {
         return !insecure
                 && Stream.of(
@@ -220,8 +224,8 @@ public record ServerConfig(
     }
 
     /**
-     * Describes how the node is exposed without TLS, as a phrase that follows the words "this node". Empty if
-     * only the local machine can reach the node, or if the exposure is deliberate.
+     * Describes how the node is exposed without TLS, as a phrase that follows the words "this
+     * node". Empty if only the local machine can reach the node, or if the exposure is deliberate.
      */
     public Optional<String> exposure() {
         return needsProtection() ? plaintextWarning() : Optional.empty();

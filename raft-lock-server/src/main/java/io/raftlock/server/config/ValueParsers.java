@@ -46,7 +46,10 @@ final class ValueParsers {
         return Path.of(text);
     }
 
-    /** Parses an address that must mean the same on all nodes, and so cannot name a network interface. */
+    /**
+     * Parses an address that must mean the same on all nodes, and so cannot name a network
+     * interface.
+     */
     static HostPort portableAddress(String text) {
         HostPort address = HostPort.parse(text);
         if (address.host().contains("%")) {

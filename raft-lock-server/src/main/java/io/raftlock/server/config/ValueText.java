@@ -17,12 +17,15 @@ final class ValueText {
             Pattern.compile("\\$(\\{[^}]*}?|[A-Za-z_]\\w*)");
 
     private static final String BLANK = "[\\p{Z}\\p{C}]";
-    private static final Pattern SURROUNDING_BLANKS = Pattern.compile("^" + BLANK + "+|" + BLANK + "+$");
+    private static final Pattern SURROUNDING_BLANKS =
+            Pattern.compile("^" + BLANK + "+|" + BLANK + "+$");
 
     /**
-     * Matches text that starts or ends with a typographic quote, as pasted from a word processor or web page. YAML treats such quotes as part of the value.
+     * Matches text that starts or ends with a typographic quote, as pasted from a word processor or
+     * web page. YAML treats such quotes as part of the value.
      */
-    private static final Pattern TYPOGRAPHIC_QUOTE = Pattern.compile("^[“”„‟«»‘’‚‛].*|.*[“”„‟«»‘’‚‛]$");
+    private static final Pattern TYPOGRAPHIC_QUOTE =
+            Pattern.compile("^[“”„‟«»‘’‚‛].*|.*[“”„‟«»‘’‚‛]$");
 
     private final UnaryOperator<@Nullable String> environment;
 

@@ -15,11 +15,11 @@ import java.io.IOException;
 /**
  * Encodes and decodes commands. A command is written as the components of its {@link
  * Command.Kind#body()}, so a new kind needs no code here. The exceptions are:
- * 
+ *
  * <ul>
- * <li>acquires, whose options {@link OptionsCodec} encodes;
- * <li>older kinds, which write only the first components of a record that has since grown;
- * <li>releases and key transactions, which are too frequent for reflection.
+ *   <li>acquires, whose options {@link OptionsCodec} encodes;
+ *   <li>older kinds, which write only the first components of a record that has since grown;
+ *   <li>releases and key transactions, which are too frequent for reflection.
  * </ul>
  */
 final class CommandCodec {
@@ -146,7 +146,10 @@ final class CommandCodec {
                 in.readLong());
     }
 
-    /** Writes a take-up, which acquires a detached lock: the token and secret of the detached hold, followed by an acquire that does not queue. */
+    /**
+     * Writes a take-up, which acquires a detached lock: the token and secret of the detached hold,
+     * followed by an acquire that does not queue.
+     */
     static void writeTakeUp(FieldWriter out, Request.TakeUp takeUp) throws IOException {
         out.writeLong(takeUp.token());
         out.writeLong(takeUp.secret());

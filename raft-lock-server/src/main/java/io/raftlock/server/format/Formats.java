@@ -3,8 +3,8 @@ package io.raftlock.server.format;
 import io.raftlock.server.lock.Snapshot;
 
 /**
- * Formats of log entries and snapshots. Members that run different versions read the same log, so a format is
- * written only when all members can read it.
+ * Formats of log entries and snapshots. Members that run different versions read the same log, so a
+ * format is written only when all members can read it.
  */
 public final class Formats {
     /** The newest format that this version can read and write. */

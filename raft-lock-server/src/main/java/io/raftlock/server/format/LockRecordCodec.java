@@ -24,9 +24,13 @@ import java.util.Map;
  * Encodes and decodes the locks of one snapshot. An instance makes a single pass over them, in
  * order.
  *
- * <p>A {@link Claim} is an acquire that holds or waits for a lock. The claim of a lock set appears in the record of each lock in the set. Since format 6, only the first of these records contains the full claim. In every format the claim is decoded into a single object, so that the set's names are not duplicated in memory for each lock.
- * 
- * <p>A {@link Handover} is the extra state of a reservation (a hold without a session), or of a hold that has replaced a reservation.
+ * <p>A {@link Claim} is an acquire that holds or waits for a lock. The claim of a lock set appears
+ * in the record of each lock in the set. Since format 6, only the first of these records contains
+ * the full claim. In every format the claim is decoded into a single object, so that the set's
+ * names are not duplicated in memory for each lock.
+ *
+ * <p>A {@link Handover} is the extra state of a reservation (a hold without a session), or of a
+ * hold that has replaced a reservation.
  */
 final class LockRecordCodec {
     /** Written instead of a claim's options to refer to a set in an earlier record. */
@@ -103,7 +107,8 @@ final class LockRecordCodec {
         for (Claim waiter : lock.waiters()) {
             writeClaim(out, lock.name(), waiter);
         }
-        if (isFormatAtLeast(Snapshot.LIFETIMES_FORMAT) && lock.mode().kind() == LockMode.Kind.SEMAPHORE) {
+        if (isFormatAtLeast(Snapshot.LIFETIMES_FORMAT)
+                && lock.mode().kind() == LockMode.Kind.SEMAPHORE) {
             out.writeInt(lock.inheritedLimit());
         }
     }
@@ -155,7 +160,8 @@ final class LockRecordCodec {
         Invariant.check(
                 isFormatAtLeast(Snapshot.RECALLS_FORMAT) || !request.terms().hasCaching(),
                 "cached locks come with later formats");
-        boolean isAlreadyWritten = isFormatAtLeast(Snapshot.LIFETIMES_FORMAT) && takeKnown(claim) != null;
+        boolean isAlreadyWritten =
+                isFormatAtLeast(Snapshot.LIFETIMES_FORMAT) && takeKnown(claim) != null;
         if (isAlreadyWritten) {
             out.writeByte(SET_BACK_REFERENCE);
         } else if (isFormatAtLeast(Snapshot.KINDS_FORMAT)) {
@@ -203,7 +209,8 @@ final class LockRecordCodec {
         return new LockRecord(sharedName, holds, waiters, hasLimit ? in.readCount() : 0);
     }
 
-    private Grant readHold(FieldReader in, LockName lock, boolean isReplacedReservation) throws IOException {
+    private Grant readHold(FieldReader in, LockName lock, boolean isReplacedReservation)
+            throws IOException {
         Claim claim = readClaim(in, lock);
         return new Grant(
                 claim,
@@ -213,11 +220,13 @@ final class LockRecordCodec {
                 claim.lock().terms().isCached()
                         ? new SpareTokens(in.readLong(), in.readCount())
                         : SpareTokens.NONE,
-                isFormatAtLeast(Snapshot.LIFETIMES_FORMAT) ? readHandover(in, lock, isReplacedReservation) : null);
+                isFormatAtLeast(Snapshot.LIFETIMES_FORMAT)
+                        ? readHandover(in, lock, isReplacedReservation)
+                        : null);
     }
 
-    private @Nullable Handover readHandover(FieldReader in, LockName lock, boolean isReplacedReservation)
-            throws IOException {
+    private @Nullable Handover readHandover(
+            FieldReader in, LockName lock, boolean isReplacedReservation) throws IOException {
         int kind = in.readByte();
         if (kind == HANDOVER_WITH_VALUE && !isReplacedReservation) {
             return Handover.ofKey(in.readSharedText(), in.readValue());

@@ -34,7 +34,10 @@ public final class SnapshotCodec {
 
     private static final int BUFFER_BYTES = 64 * 1024;
 
-    /** The largest initial capacity of a list, so that a corrupt count cannot cause a huge allocation. */
+    /**
+     * The largest initial capacity of a list, so that a corrupt count cannot cause a huge
+     * allocation.
+     */
     private static final int MAX_INITIAL_CAPACITY = 1_024;
 
     private SnapshotCodec() {}
@@ -155,7 +158,8 @@ public final class SnapshotCodec {
     }
 
     /** Writes the users, quotas, resized semaphores and latches. */
-    private static void writeSessionlessState(FieldWriter out, Snapshot snapshot) throws IOException {
+    private static void writeSessionlessState(FieldWriter out, Snapshot snapshot)
+            throws IOException {
         Invariant.check(
                 hasRecallsAndQuotas(snapshot.format()) || snapshot.quotas().isEmpty(),
                 "quotas come with later formats");

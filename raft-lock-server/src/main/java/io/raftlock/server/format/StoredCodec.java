@@ -10,7 +10,10 @@ import io.raftlock.server.lock.Snapshot;
 
 import java.io.IOException;
 
-/** Encodes and decodes the latches, resized semaphores and {@linkplain Deferred deferred work} in snapshots. */
+/**
+ * Encodes and decodes the latches, resized semaphores and {@linkplain Deferred deferred work} in
+ * snapshots.
+ */
 final class StoredCodec {
     private StoredCodec() {}
 
@@ -60,7 +63,11 @@ final class StoredCodec {
         }
     }
 
-    /** Writes the work that is carried over to later entries: the locks that still have waiters to admit, the state of lock sets that other acquires have bypassed, and the progress of the review of free locks that waiting sets block. */
+    /**
+     * Writes the work that is carried over to later entries: the locks that still have waiters to
+     * admit, the state of lock sets that other acquires have bypassed, and the progress of the
+     * review of free locks that waiting sets block.
+     */
     static void write(FieldWriter out, int format, Deferred deferred) throws IOException {
         if (!hasLifetimes(format)) {
             Invariant.check(

@@ -29,7 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Opens links to the leader. The links never present the node's certificate, so a gateway's callers cannot gain the node's rights. Owned by the gateway's thread.
+ * Opens links to the leader. The links never present the node's certificate, so a gateway's callers
+ * cannot gain the node's rights. Owned by the gateway's thread.
  */
 public final class Connector implements GatewayPlatform {
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
@@ -51,7 +52,8 @@ public final class Connector implements GatewayPlatform {
         this.node = node;
         this.tls = tls;
         socketBootstrap =
-                Sockets.client().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
+                Sockets.client()
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
     }
 
     /**

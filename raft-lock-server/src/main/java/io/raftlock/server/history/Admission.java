@@ -9,9 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Decides whether an ended hold is stored in the history, and in which {@link Space}. The rate limits use the cluster clock, so that
- * a node that is catching up makes the same decisions as one that kept up. Owned by the history
- * thread.
+ * Decides whether an ended hold is stored in the history, and in which {@link Space}. The rate
+ * limits use the cluster clock, so that a node that is catching up makes the same decisions as one
+ * that kept up. Owned by the history thread.
  */
 final class Admission {
     /** The longest duration of a hold that counts as short. */
@@ -73,16 +73,14 @@ final class Admission {
         return busyBudget.tryTake(nowMillis) ? Space.BUSY : null;
     }
 
-    /**
-     * Replays a stored hold, to rebuild {@link #nextTokenAfterLoss} when the store is opened.
-     */
+    /** Replays a stored hold, to rebuild {@link #nextTokenAfterLoss} when the store is opened. */
     void restore(HoldRecord hold) {
         boolean unused = trackLoss(hash(hold), hold);
     }
 
     /**
-     * Updates {@link #nextTokenAfterLoss}, and returns whether the hold was lost or is its lock's first after a
-     * loss.
+     * Updates {@link #nextTokenAfterLoss}, and returns whether the hold was lost or is its lock's
+     * first after a loss.
      */
     private boolean trackLoss(long hash, HoldRecord hold) {
         if (hold.outcome().isLoss()) {
@@ -94,7 +92,9 @@ final class Admission {
             return true;
         }
         Long firstToken = nextTokenAfterLoss.isEmpty() ? null : nextTokenAfterLoss.get(hash);
-        return firstToken != null && hold.token() >= firstToken && nextTokenAfterLoss.remove(hash, firstToken);
+        return firstToken != null
+                && hold.token() >= firstToken
+                && nextTokenAfterLoss.remove(hash, firstToken);
     }
 
     private boolean tryUseAllowance(byte[] counts, long hash) {

@@ -5,8 +5,9 @@ import io.raftlock.protocol.HistoryGap;
 import java.util.List;
 
 /**
- * How much of the log the history store has recorded. The checkpoint is written atomically with the holds, so that the two
- * agree after a crash. Public only for the codec; its components are part of the store's format.
+ * How much of the log the history store has recorded. The checkpoint is written atomically with the
+ * holds, so that the two agree after a crash. Public only for the codec; its components are part of
+ * the store's format.
  *
  * @param clusterId the id of the cluster, or empty while it is unknown
  * @param position the log position of the last recorded entry

@@ -32,6 +32,7 @@ final class ClockAnnouncer {
     private final LongSupplier epochMillis;
 
     private Command.@Nullable AnnounceClock announcement;
+
     /** The cluster time of the last valid measurement, after which a changed offset applies. */
     private long lastMeasuredMillis;
 

@@ -18,7 +18,10 @@ import java.util.Map;
 final class Gaps {
     static final int MAX_PER_KIND = 32;
 
-    /** The distance below which {@link Kind#COUNTED} gaps, whose holds were counted but not stored, are merged. */
+    /**
+     * The distance below which {@link Kind#COUNTED} gaps, whose holds were counted but not stored,
+     * are merged.
+     */
     private static final long MERGE_DISTANCE_MILLIS = 60_000;
 
     private final Map<Kind, List<HistoryGap>> byKind = new EnumMap<>(Kind.class);

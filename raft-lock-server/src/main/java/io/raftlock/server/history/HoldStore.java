@@ -52,7 +52,8 @@ final class HoldStore implements AutoCloseable {
     /** Opens the store, or creates it. RocksDB's library must have been loaded. */
     static HoldStore open(Path directory, long sizeBytes) throws IOException {
         Files.createDirectories(directory);
-        Options options = options(Math.min(MAX_BUFFER_BYTES, sizeBytes / MIN_STORE_TO_BUFFER_RATIO));
+        Options options =
+                options(Math.min(MAX_BUFFER_BYTES, sizeBytes / MIN_STORE_TO_BUFFER_RATIO));
         try {
             return new HoldStore(options, RocksDB.open(options, directory.toString()));
         } catch (RocksDBException failure) {
@@ -194,7 +195,8 @@ final class HoldStore implements AutoCloseable {
         private byte[] rawKey = {};
         private @Nullable HoldKey key;
 
-        private Cursor(byte[] prefix, boolean usesNameIndex, HoldRecord.Id start, boolean isBackward) {
+        private Cursor(
+                byte[] prefix, boolean usesNameIndex, HoldRecord.Id start, boolean isBackward) {
             this.prefix = prefix;
             this.usesNameIndex = usesNameIndex;
             this.start = start;

@@ -47,8 +47,8 @@ public final class LockHistory implements AutoCloseable {
     private static final int MAX_SAMPLED_QUEUES = 1_000;
 
     /**
-     * The longest period that one sample of the locks' queue lengths may cover. A late sample does not show how long the queues
-     * were in the meantime.
+     * The longest period that one sample of the locks' queue lengths may cover. A late sample does
+     * not show how long the queues were in the meantime.
      */
     private static final long MAX_SAMPLE_MILLIS = 1_000;
 
@@ -88,7 +88,8 @@ public final class LockHistory implements AutoCloseable {
             new EntryQueue(
                     EntryQueue.CAPACITY_BYTES, () -> LockSupport.unpark(thread), droppedEntries);
     private final BlockingQueue<Query> queries = new ArrayBlockingQueue<>(MAX_QUERIES);
-    private final BlockingQueue<LockName> unloggedFailures = new ArrayBlockingQueue<>(MAX_UNLOGGED_FAILURES);
+    private final BlockingQueue<LockName> unloggedFailures =
+            new ArrayBlockingQueue<>(MAX_UNLOGGED_FAILURES);
     private volatile @Nullable ClockAnnouncer announcer;
     private volatile boolean isClosing;
 
@@ -328,7 +329,8 @@ public final class LockHistory implements AutoCloseable {
         Map<LockName, Integer> queues =
                 node.log().read(state -> state.reports().queueLengths(MAX_SAMPLED_QUEUES));
         long nowMillis = epochMillis.getAsLong();
-        queues.forEach((name, length) -> busyLocks.addWaitingTime(name, length * millis, nowMillis));
+        queues.forEach(
+                (name, length) -> busyLocks.addWaitingTime(name, length * millis, nowMillis));
     }
 
     private void expireIfDue() throws IOException {

@@ -18,9 +18,9 @@ import java.util.function.LongPredicate;
  * be closed after any failure. Owned by the history thread.
  *
  * <p>An entry at or below the recorder's position is a replay, and is skipped. Each entry also
- * carries its predecessor's position. If the predecessor is not the last recorded entry, a gap is recorded,
- * whether the cause was a full queue, a full disk, a crash, an installed snapshot or a discarded
- * store.
+ * carries its predecessor's position. If the predecessor is not the last recorded entry, a gap is
+ * recorded, whether the cause was a full queue, a full disk, a crash, an installed snapshot or a
+ * discarded store.
  */
 final class Recorder implements AutoCloseable {
     /** The number of changes at which a batch is written, to bound its memory. */
@@ -191,12 +191,19 @@ final class Recorder implements AutoCloseable {
         try (HoldStore.Cursor holds = store.scan(space, scanStart(space), false)) {
             HoldKey key = holds.key();
             for (int count = 0;
-                    count < MAX_HOLDS_PER_EVICTION && key != null && shouldEvict.test(key.endedMillis());
+                    count < MAX_HOLDS_PER_EVICTION
+                            && key != null
+                            && shouldEvict.test(key.endedMillis());
                     count++) {
                 usedBytes.merge(space, -holds.delete(), Long::sum);
                 gaps.add(
                         new HistoryGap(
-                                space.deletionGapKind, 0, key.id().position(), 0, key.endedMillis(), 0));
+                                space.deletionGapKind,
+                                0,
+                                key.id().position(),
+                                0,
+                                key.endedMillis(),
+                                0));
                 if (++uncommittedChanges >= MAX_BATCH_CHANGES || store.isBatchFull()) {
                     write();
                 }

@@ -39,8 +39,9 @@ final class Search {
     private static final int MAX_BYTES_PER_CHAR = 3;
 
     /**
-     * How many stored holds are examined to find the hold that was granted next after a given hold ended. One is not enough, because the holds
-     * of a shared lock do not end in the order of their grants.
+     * How many stored holds are examined to find the hold that was granted next after a given hold
+     * ended. One is not enough, because the holds of a shared lock do not end in the order of their
+     * grants.
      */
     private static final int MAX_SUCCESSOR_CANDIDATES = 256;
 
@@ -163,7 +164,8 @@ final class Search {
     }
 
     /**
-     * Returns whether the position is too early for a hold with the query's token to have ended there. The two are comparable because tokens are derived from log positions.
+     * Returns whether the position is too early for a hold with the query's token to have ended
+     * there. The two are comparable because tokens are derived from log positions.
      */
     private boolean precedesToken(long position) {
         return position <= query.token() - LogPosition.MAX_BATCH;

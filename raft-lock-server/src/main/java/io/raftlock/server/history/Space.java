@@ -19,8 +19,8 @@ enum Space {
      */
     BUSY(4, 15, HistoryGap.Kind.DELETED_BUSY),
     /**
-     * Holds that would belong in {@link #LOST}, but exceed their lock's allowance per minute. Separate from {@link #BUSY}, so that a
-     * search for losses is fast.
+     * Holds that would belong in {@link #LOST}, but exceed their lock's allowance per minute.
+     * Separate from {@link #BUSY}, so that a search for losses is fast.
      */
     OFTEN_LOST(5, 5, HistoryGap.Kind.DELETED_OFTEN_LOST);
 

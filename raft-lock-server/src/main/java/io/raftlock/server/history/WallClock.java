@@ -54,7 +54,10 @@ final class WallClock {
         return offset != null && offset.getValue() != UNKNOWN;
     }
 
-    /** Converts a cluster time to epoch milliseconds. Returns 0 if the cluster time is 0 or no offset is known. */
+    /**
+     * Converts a cluster time to epoch milliseconds. Returns 0 if the cluster time is 0 or no
+     * offset is known.
+     */
     long toEpoch(long clockMillis) {
         if (clockMillis == 0) {
             return 0;

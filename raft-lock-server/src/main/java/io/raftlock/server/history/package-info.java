@@ -1,9 +1,9 @@
 /**
  * The history of holds, and the busiest locks. Internal, not public API.
  *
- * <p>Each node derives its history from the entries that it applies. The history is not replicated state,
- * and it never delays a lock operation. The apply thread fills the {@code EntryQueue}; everything
- * else runs on the thread of {@link io.raftlock.server.history.LockHistory}:
+ * <p>Each node derives its history from the entries that it applies. The history is not replicated
+ * state, and it never delays a lock operation. The apply thread fills the {@code EntryQueue};
+ * everything else runs on the thread of {@link io.raftlock.server.history.LockHistory}:
  *
  * <ul>
  *   <li>{@code Recorder} writes the holds that {@code Admission} keeps to the {@code HoldStore},

@@ -52,7 +52,10 @@ public final class Access {
         return byName.get(name);
     }
 
-    /** Returns the user with this id, or null if there is none. While access control is off, only {@link User#ANYONE} is found. */
+    /**
+     * Returns the user with this id, or null if there is none. While access control is off, only
+     * {@link User#ANYONE} is found.
+     */
     public @Nullable User find(long id) {
         return isOn ? byId.get(id) : id == User.ANYONE.id() ? User.ANYONE : null;
     }

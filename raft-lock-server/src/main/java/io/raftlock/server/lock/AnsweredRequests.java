@@ -88,7 +88,8 @@ final class AnsweredRequests {
     }
 
     /**
-     * Whether there is room for the answers that one command can add. A cancel adds up to two: one for itself, and one for the acquire that it cancels.
+     * Whether there is room for the answers that one command can add. A cancel adds up to two: one
+     * for itself, and one for the acquire that it cancels.
      */
     boolean hasRoom() {
         return answers.size() <= ProtocolLimits.MAX_UNANSWERED_REQUESTS - 2;

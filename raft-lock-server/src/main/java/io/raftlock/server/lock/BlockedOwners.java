@@ -25,7 +25,10 @@ final class BlockedOwners {
 
     private final TreeMap<Wait, Claim> waits = new TreeMap<>();
 
-    /** Records that a blocked owner is using a lock that its client has cached. Both the cached hold and the owner's wait are identified by request number. */
+    /**
+     * Records that a blocked owner is using a lock that its client has cached. Both the cached hold
+     * and the owner's wait are identified by request number.
+     */
     private record CachedHoldUse(SessionId session, long hold, long waitNumber) {
         static final Comparator<CachedHoldUse> ORDER =
                 Comparator.comparing(CachedHoldUse::session)
@@ -33,16 +36,21 @@ final class BlockedOwners {
                         .thenComparingLong(CachedHoldUse::waitNumber);
     }
 
-    private final TreeMap<CachedHoldUse, Claim> waitsByCachedHold = new TreeMap<>(CachedHoldUse.ORDER);
+    private final TreeMap<CachedHoldUse, Claim> waitsByCachedHold =
+            new TreeMap<>(CachedHoldUse.ORDER);
 
-    /** The blocked owners that hold a lock. This set is small, because few of the waiters in a long queue hold another lock. */
+    /**
+     * The blocked owners that hold a lock. This set is small, because few of the waiters in a long
+     * queue hold another lock.
+     */
     private final TreeSet<Owner> blockedHolders = new TreeSet<>();
 
     void add(Claim claim) {
         if (claim.lock().terms().isUntimed()) {
             waits.put(new Wait(claim.owner(), claim.number()), claim);
             for (long hold : claim.lock().terms().inUse()) {
-                waitsByCachedHold.put(new CachedHoldUse(claim.session(), hold, claim.number()), claim);
+                waitsByCachedHold.put(
+                        new CachedHoldUse(claim.session(), hold, claim.number()), claim);
             }
         }
     }
@@ -56,7 +64,10 @@ final class BlockedOwners {
         }
     }
 
-    /** Updates whether the owner counts as a blocked holder. Must be called whenever an owner that may be blocked begins or ends a wait or a hold. */
+    /**
+     * Updates whether the owner counts as a blocked holder. Must be called whenever an owner that
+     * may be blocked begins or ends a wait or a hold.
+     */
     void update(Owner owner, boolean holdsAnything) {
         if (holdsAnything && waitOf(owner) != null) {
             blockedHolders.add(owner);
@@ -66,9 +77,9 @@ final class BlockedOwners {
     }
 
     /**
-     * Returns the lock's holds whose owners are blocked, and possibly some whose owners are not. The result is
-     * incomplete if the search runs out of steps. Scans the lock's holders or the blocked holders
-     * of all locks, whichever are fewer.
+     * Returns the lock's holds whose owners are blocked, and possibly some whose owners are not.
+     * The result is incomplete if the search runs out of steps. Scans the lock's holders or the
+     * blocked holders of all locks, whichever are fewer.
      *
      * @param requester an owner that is about to be blocked, or null
      */
@@ -100,9 +111,14 @@ final class BlockedOwners {
         return holds;
     }
 
-    /** Returns the untimed wait that blocks the holder, or null if there is none. For a cached hold, the holder is the owner that is currently using the lock. */
+    /**
+     * Returns the untimed wait that blocks the holder, or null if there is none. For a cached hold,
+     * the holder is the owner that is currently using the lock.
+     */
     @Nullable Claim waitOfHolder(Grant hold) {
-        return hold.mayBeUsedByOtherOwner() ? waitOfOwnerUsing(hold.claim()) : waitOf(hold.claim().owner());
+        return hold.mayBeUsedByOtherOwner()
+                ? waitOfOwnerUsing(hold.claim())
+                : waitOf(hold.claim().owner());
     }
 
     /** Returns the owner's untimed wait, or null if the owner is not blocked. */
@@ -115,7 +131,8 @@ final class BlockedOwners {
     /** Returns the wait of the blocked owner that is using this cached hold, or null. */
     @Nullable Claim waitOfOwnerUsing(Claim hold) {
         Map.Entry<CachedHoldUse, Claim> last =
-                waitsByCachedHold.floorEntry(new CachedHoldUse(hold.session(), hold.number(), Long.MAX_VALUE));
+                waitsByCachedHold.floorEntry(
+                        new CachedHoldUse(hold.session(), hold.number(), Long.MAX_VALUE));
         Claim wait = last == null ? null : waitOf(last.getValue().owner());
         return wait != null && wait.uses(hold) ? wait : null;
     }

@@ -29,7 +29,8 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
     /**
      * Returns the claim of a reservation.
      *
-     * @param secret the secret that a client must present to turn the reservation into its own hold; 0 if no client may do so
+     * @param secret the secret that a client must present to turn the reservation into its own
+     *     hold; 0 if no client may do so
      */
     static Claim reservation(LockRequest request, long secret) {
         return new Claim(
@@ -39,7 +40,10 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
                         request.name(), secret, request.maxHoldMillis(), request.metadata()));
     }
 
-    /** Returns the claim of a Redis key. A key is a reservation without a secret, and its metadata labels it in listings. */
+    /**
+     * Returns the claim of a Redis key. A key is a reservation without a secret, and its metadata
+     * labels it in listings.
+     */
     static Claim key(LockName name) {
         return new Claim(NOBODY, 0, new LockRequest(name, 0, 0, "Redis key"));
     }
@@ -68,19 +72,27 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
         return session.equals(hold.session) && lock.terms().inUse().contains(hold.number);
     }
 
-    /** Whether this claim comes from the hold's owner or, for a cached hold, from the owner that is currently using the lock. */
+    /**
+     * Whether this claim comes from the hold's owner or, for a cached hold, from the owner that is
+     * currently using the lock.
+     */
     boolean isFromHolderOf(Grant hold) {
-        return hold.mayBeUsedByOtherOwner() ? uses(hold.claim()) : owner().equals(hold.claim().owner());
+        return hold.mayBeUsedByOtherOwner()
+                ? uses(hold.claim())
+                : owner().equals(hold.claim().owner());
     }
 
-    /** Whether this claim acts for a queue of callers inside one client. Those callers hand the lock to one another locally. */
+    /**
+     * Whether this claim acts for a queue of callers inside one client. Those callers hand the lock
+     * to one another locally.
+     */
     boolean isProxy() {
         return extras.get(ExtraTerm.HAND_OFF) != 0;
     }
 
     /**
-     * Returns the request number of the hold that the calling thread acquired most recently and still had when it made this request, or 0 for none; see {@link
-     * ExtraTerm#NESTED_IN}.
+     * Returns the request number of the hold that the calling thread acquired most recently and
+     * still had when it made this request, or 0 for none; see {@link ExtraTerm#NESTED_IN}.
      */
     long nestedIn() {
         return extras.get(ExtraTerm.NESTED_IN);

@@ -13,7 +13,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Grants and ends {@linkplain Claim claims}, keeping the lock table and the sessions consistent with each other. Owned by the state machine. */
+/**
+ * Grants and ends {@linkplain Claim claims}, keeping the lock table and the sessions consistent
+ * with each other. Owned by the state machine.
+ */
 final class Claims {
     private final Sessions sessions;
     private final Locks locks;
@@ -71,7 +74,10 @@ final class Claims {
         return epoch.numberAt(at);
     }
 
-    /** Returns the client whose quota covers any reservation (sessionless hold) that this session leaves behind; null before format 6. */
+    /**
+     * Returns the client whose quota covers any reservation (sessionless hold) that this session
+     * leaves behind; null before format 6.
+     */
     @Nullable String chargedClient(Session session) {
         return rules.tracksHandovers() ? session.usage().name() : null;
     }
@@ -132,7 +138,10 @@ final class Claims {
         }
     }
 
-    /** Expires as many of the command's holds as the entry's work budget allows. The leader proposes another expiry for any that remain. */
+    /**
+     * Expires as many of the command's holds as the entry's work budget allows. The leader proposes
+     * another expiry for any that remain.
+     */
     Outcome expireHold(LogPosition at, Command.ExpireHold expire) {
         Lock lock = locks.find(expire.name());
         List<Grant> expiredHolds =
@@ -207,7 +216,10 @@ final class Claims {
         }
     }
 
-    /** Grants the lock to the waiters for which enough permits are free, as far as the entry's budget allows. */
+    /**
+     * Grants the lock to the waiters for which enough permits are free, as far as the entry's
+     * budget allows.
+     */
     void admitWaiters(LogPosition at, LockName name) {
         locks.admit(name, admissionWithinBudget(at));
     }
@@ -240,7 +252,10 @@ final class Claims {
         session.removeWait(claim);
     }
 
-    /** Ends a hold whose grant never reached its owner. If the hold replaced a reservation that is still valid, the reservation is restored. */
+    /**
+     * Ends a hold whose grant never reached its owner. If the hold replaced a reservation that is
+     * still valid, the reservation is restored.
+     */
     void cancelHold(LogPosition at, Session session, Grant hold) {
         Claim claim = hold.claim();
         reports.ended(hold, HoldRecord.Outcome.CANCELLED);
@@ -256,7 +271,8 @@ final class Claims {
     }
 
     /**
-     * Ends a hold that was not cancelled. If its minimum hold time has not elapsed, a reservation keeps the lock unavailable until then, unless the release was forced.
+     * Ends a hold that was not cancelled. If its minimum hold time has not elapsed, a reservation
+     * keeps the lock unavailable until then, unless the release was forced.
      */
     void endHold(LogPosition at, Session session, Claim claim, HoldRecord.Outcome cause) {
         Grant hold = locks.grantOf(claim);
@@ -264,7 +280,9 @@ final class Claims {
             reports.ended(hold, cause);
         }
         Grant reservation =
-                hold == null ? null : hold.remainingReservation(clockMillis, chargedClient(session));
+                hold == null
+                        ? null
+                        : hold.remainingReservation(clockMillis, chargedClient(session));
         if (hold != null && hold.sinceMillis() != 0 && hold.spare().isEmpty()) {
             heldMillis.add(clockMillis - hold.sinceMillis());
         }

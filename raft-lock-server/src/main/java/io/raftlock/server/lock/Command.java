@@ -70,13 +70,17 @@ public sealed interface Command {
      */
     record ExpireHold(LockName name, long token) implements Command {}
 
-    /** Writes a timestamp to the log. This advances the cluster clock and resumes {@link Deferred} work. */
+    /**
+     * Writes a timestamp to the log. This advances the cluster clock and resumes {@link Deferred}
+     * work.
+     */
     record Stamp() implements Command {}
 
     /**
      * Records that all members can read this format of entries and snapshots.
      *
-     * <p>The state keeps one format number for the whole cluster. No decision needs a number per member, and recording those would require a command that older versions cannot read.
+     * <p>The state keeps one format number for the whole cluster. No decision needs a number per
+     * member, and recording those would require a command that older versions cannot read.
      */
     record RaiseFormat(int format) implements Command {}
 
@@ -158,7 +162,10 @@ public sealed interface Command {
             Invariant.check(mayCarry(command.kind()), "only an operator's command is attributed");
         }
 
-        /** Wraps a close command to record that the client itself gave up on the session's lease. An empty user name marks this case. */
+        /**
+         * Wraps a close command to record that the client itself gave up on the session's lease. An
+         * empty user name marks this case.
+         */
         public static Attributed givenUp(CloseSession close) {
             return new Attributed("", "", close);
         }
@@ -178,7 +185,8 @@ public sealed interface Command {
     }
 
     /**
-     * Tells the lock history how the cluster clock relates to the leader's wall clock. Changes no state.
+     * Tells the lock history how the cluster clock relates to the leader's wall clock. Changes no
+     * state.
      *
      * @param afterMillis the cluster time after which the offset applies, for the rest of this term
      * @param offsetMillis the Unix time minus the cluster clock
@@ -191,7 +199,8 @@ public sealed interface Command {
     /**
      * A client request, deduplicated by its number so that it takes effect at most once.
      *
-     * @param request the request in normalized form. A count-down or resize always has a lifetime, which may be 0. The extra terms of an acquire are moved to {@code extras}
+     * @param request the request in normalized form. A count-down or resize always has a lifetime,
+     *     which may be 0. The extra terms of an acquire are moved to {@code extras}
      */
     record Numbered(Request.Numbered request, ExtraTerms extras) implements Command {
         public Numbered {
@@ -263,7 +272,10 @@ public sealed interface Command {
                     : Kind.ACQUIRE_WITH_OPTIONS;
         }
 
-        /** Returns the locks that the request uses, for access control. The sender must have the right to acquire each of them. */
+        /**
+         * Returns the locks that the request uses, for access control. The sender must have the
+         * right to acquire each of them.
+         */
         public List<LockName> used() {
             return switch (request.operation()) {
                 case ACQUIRE -> ((Request.Acquire) request).lock().names();

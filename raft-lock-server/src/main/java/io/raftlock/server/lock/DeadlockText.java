@@ -32,7 +32,10 @@ final class DeadlockText {
             Deadlocks.Link link = cycle.get(index);
             text.append(shortened(link.lock().value()))
                     .append(link.isHold() ? " is held by " : " was asked for earlier by ")
-                    .append(index == lastIndex ? "this owner" : describeOwner(link.blocker(), clients, rules))
+                    .append(
+                            index == lastIndex
+                                    ? "this owner"
+                                    : describeOwner(link.blocker(), clients, rules))
                     .append(index == lastIndex ? "" : ", who waits: ");
         }
         return truncate(text.toString());

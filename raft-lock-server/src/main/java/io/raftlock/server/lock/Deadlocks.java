@@ -17,10 +17,14 @@ import java.util.Set;
  *
  * <p>An owner is <i>stuck</i> if it waits without a timeout, and the owners that are not stuck
  * could not free what it waits for, even by releasing everything. A cycle through one permit of a
- * semaphore is thus no deadlock if another holder can return a permit. Holds with a deadline are ignored, because they end on their own. A cached lock counts only while a waiting owner has declared it to be in use.
+ * semaphore is thus no deadlock if another holder can return a permit. Holds with a deadline are
+ * ignored, because they end on their own. A cached lock counts only while a waiting owner has
+ * declared it to be in use.
  *
- * <p>The search follows only holders that are themselves waiting, and never walks a queue. Earlier waiters for a shared lock
- * wait for the same holders, so only their largest request matters. Lock sets ahead in the queue of a mutex do not matter at all, because they can be bypassed: see {@link SetPassing}.
+ * <p>The search follows only holders that are themselves waiting, and never walks a queue. Earlier
+ * waiters for a shared lock wait for the same holders, so only their largest request matters. Lock
+ * sets ahead in the queue of a mutex do not matter at all, because they can be bypassed: see {@link
+ * SetPassing}.
  */
 final class Deadlocks {
     /**
@@ -47,7 +51,10 @@ final class Deadlocks {
 
     private record BlockingHold(AwaitedLock lock, Waiter holder, Claim claim) {}
 
-    /** A lock that an owner in this search waits for, with those of its holds whose owners are also waiting. */
+    /**
+     * A lock that an owner in this search waits for, with those of its holds whose owners are also
+     * waiting.
+     */
     private static final class AwaitedLock {
         private final Lock lock;
         private final List<BlockingHold> holds = new ArrayList<>();
@@ -68,7 +75,8 @@ final class Deadlocks {
     private final List<Waiter> waiters = new ArrayList<>();
     private final LinkedHashMap<LockName, AwaitedLock> awaitedLocks = new LinkedHashMap<>();
 
-    private Deadlocks(Locks locks, BlockedOwners blockedOwners, WorkBudget.Search search, Claim claim) {
+    private Deadlocks(
+            Locks locks, BlockedOwners blockedOwners, WorkBudget.Search search, Claim claim) {
         this.locks = locks;
         this.blockedOwners = blockedOwners;
         this.search = search;
@@ -107,7 +115,8 @@ final class Deadlocks {
                 if (lock != null && lock.kind() != LockMode.Kind.LATCH) {
                     AwaitedLock awaitedLock = new AwaitedLock(lock);
                     awaitedLocks.put(name, awaitedLock);
-                    blockedOwners.holdsOfBlockedOwners(lock, requester.owner, search)
+                    blockedOwners
+                            .holdsOfBlockedOwners(lock, requester.owner, search)
                             .forEach(hold -> addHold(awaitedLock, hold));
                 }
             }
@@ -132,7 +141,9 @@ final class Deadlocks {
     }
 
     private @Nullable Claim waitOfHolder(Grant hold) {
-        return requester.wait.isFromHolderOf(hold) ? requester.wait : blockedOwners.waitOfHolder(hold);
+        return requester.wait.isFromHolderOf(hold)
+                ? requester.wait
+                : blockedOwners.waitOfHolder(hold);
     }
 
     /**

@@ -9,7 +9,8 @@ import java.util.List;
  *
  * @param admissions the locks with more grantable waiters than one entry could grant, in order
  * @param passes the state of each waiting lock set that other requests have bypassed
- * @param reviewMillis the cluster time of the next {@linkplain SetPassing review} of the locks that stay free because a lock set heads their queue
+ * @param reviewMillis the cluster time of the next {@linkplain SetPassing review} of the locks that
+ *     stay free because a lock set heads their queue
  * @param reviewedUpTo the lock name after which the review resumes; empty to start over
  */
 public record Deferred(

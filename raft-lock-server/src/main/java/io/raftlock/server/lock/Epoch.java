@@ -3,7 +3,9 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.SessionId;
 
 /**
- * Separates a cluster that was restored from a backup from its predecessors. A <i>base</i> is added to all tokens and ids, so that they exceed the earlier ones, and no session can be opened until the restore grace period ends. The base and that end time are 0 in a cluster that was never
+ * Separates a cluster that was restored from a backup from its predecessors. A <i>base</i> is added
+ * to all tokens and ids, so that they exceed the earlier ones, and no session can be opened until
+ * the restore grace period ends. The base and that end time are 0 in a cluster that was never
  * restored. Owned by the state machine.
  */
 final class Epoch {

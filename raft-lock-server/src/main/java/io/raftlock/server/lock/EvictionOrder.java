@@ -11,7 +11,8 @@ import java.util.TreeSet;
 
 /**
  * Chooses the latch to evict: the oldest one of the client with the most evictable latches. A
- * client that keeps counting new latches down to zero thus does not displace those of other clients.
+ * client that keeps counting new latches down to zero thus does not displace those of other
+ * clients.
  */
 final class EvictionOrder {
     private record ClientCount(int latches, String client) {}

@@ -115,8 +115,8 @@ final class FairQueue {
     }
 
     /**
-     * Whether a waiter ahead of the claim has no timeout and requests more than {@code permits}, which must
-     * be at least 1. A claim that is not yet queued counts as last.
+     * Whether a waiter ahead of the claim has no timeout and requests more than {@code permits},
+     * which must be at least 1. A claim that is not yet queued counts as last.
      */
     boolean hasUntimedAhead(Claim claim, int permits, WorkBudget.Search search) {
         Place place = waiters.get(claim.owner());

@@ -120,7 +120,8 @@ final class Footprint {
     }
 
     /**
-     * Returns the size of a claim. A single-lock claim shares the lock's name, but a lock set has its own copies of the names.
+     * Returns the size of a claim. A single-lock claim shares the lock's name, but a lock set has
+     * its own copies of the names.
      */
     private static long ofClaim(Claim claim) {
         LockRequest request = claim.lock();
@@ -165,7 +166,10 @@ final class Footprint {
         return NAME_BYTES + ofText(name.value());
     }
 
-    /** Returns the size of a string: one byte per character if all are in Latin-1, and two otherwise, plus overhead. */
+    /**
+     * Returns the size of a string: one byte per character if all are in Latin-1, and two
+     * otherwise, plus overhead.
+     */
     private static long ofText(String text) {
         long length = text.length();
         for (int at = 0; at < text.length(); at++) {

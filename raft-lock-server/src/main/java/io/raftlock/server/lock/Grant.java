@@ -6,13 +6,16 @@ import io.raftlock.protocol.LockName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hold on a lock: either a granted {@link Claim} or a <i>reservation</i>, which keeps the lock unavailable without a session. A session <i>takes up</i> a reservation by replacing it with a hold of its own.
+ * A hold on a lock: either a granted {@link Claim} or a <i>reservation</i>, which keeps the lock
+ * unavailable without a session. A session <i>takes up</i> a reservation by replacing it with a
+ * hold of its own.
  *
  * @param token the fencing token: the position of the grant in the log
  * @param sinceMillis when the hold began on the cluster clock; 0 if it is unknown
  * @param deadlineMillis the cluster time from which the leader may end the hold; 0 for never
  * @param spare the tokens most recently issued to the client for reacquiring a cached lock
- * @param handover the extra state of a reservation, or of a hold that replaced one; null for other holds, and before format 6
+ * @param handover the extra state of a reservation, or of a hold that replaced one; null for other
+ *     holds, and before format 6
  */
 public record Grant(
         Claim claim,
@@ -113,7 +116,8 @@ public record Grant(
     }
 
     /**
-     * Returns the reservation that would remain if the hold's session ended now, or null if none would.
+     * Returns the reservation that would remain if the hold's session ended now, or null if none
+     * would.
      *
      * @param client as for {@link #toReservation}
      */
@@ -132,7 +136,8 @@ public record Grant(
     /**
      * Returns the reservation that follows this hold.
      *
-     * @param client the client whose quota the reservation counts against; null before format 6, which does not record it
+     * @param client the client whose quota the reservation counts against; null before format 6,
+     *     which does not record it
      */
     Grant toReservation(long untilMillis, long secret, @Nullable String client) {
         return new Grant(
@@ -145,8 +150,8 @@ public record Grant(
     }
 
     /**
-     * Returns this reservation as it is after a forced release: it has no secret or value, and ends no later than the
-     * given time.
+     * Returns this reservation as it is after a forced release: it has no secret or value, and ends
+     * no later than the given time.
      */
     Grant asRevoked(long latestMillis) {
         return new Grant(

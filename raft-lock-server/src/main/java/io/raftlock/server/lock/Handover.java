@@ -5,11 +5,13 @@ import io.raftlock.protocol.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that is handed over when a hold becomes a reservation (a hold without a session), and again when a session <i>takes up</i> that reservation by replacing it with a new hold.
+ * The state that is handed over when a hold becomes a reservation (a hold without a session), and
+ * again when a session <i>takes up</i> that reservation by replacing it with a new hold.
  *
  * @param client the client that left the reservation, and whose quota it counts against
  * @param minEndMillis the end of the minimum hold time on the cluster clock; 0 for none
- * @param takenUp the reservation that the new hold replaced, kept so that cancelling the hold can restore it; null if this state belongs to a reservation
+ * @param takenUp the reservation that the new hold replaced, kept so that cancelling the hold can
+ *     restore it; null if this state belongs to a reservation
  * @param value the value if the reservation is a Redis key; otherwise null
  */
 public record Handover(

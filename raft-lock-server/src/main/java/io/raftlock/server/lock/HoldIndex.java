@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Indexes the holds of one shared lock by token and by deadline. Snapshots never read this index, so it is modified in place.
+ * Indexes the holds of one shared lock by token and by deadline. Snapshots never read this index,
+ * so it is modified in place.
  */
 final class HoldIndex {
     /**

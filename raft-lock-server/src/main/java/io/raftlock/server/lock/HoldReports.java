@@ -21,7 +21,8 @@ import java.util.TreeMap;
  */
 public final class HoldReports {
     /**
-     * The maximum number of pending forced releases to track. Beyond this limit, the entry for the oldest hold is dropped.
+     * The maximum number of pending forced releases to track. Beyond this limit, the entry for the
+     * oldest hold is dropped.
      */
     private static final int MAX_FORCED_RELEASES = 1_024;
 
@@ -66,7 +67,8 @@ public final class HoldReports {
     }
 
     /**
-     * Returns the position of the last applied entry, as a number comparable with fencing tokens. Like tokens, positions keep increasing after a restore from a backup.
+     * Returns the position of the last applied entry, as a number comparable with fencing tokens.
+     * Like tokens, positions keep increasing after a restore from a backup.
      */
     public long position() {
         return position;
@@ -183,7 +185,8 @@ public final class HoldReports {
     }
 
     /**
-     * Whether the hold is a Redis key that is being released by force. A forced release clears the key's value. Unlike {@link #forcedReleases}, that evidence survives loading a snapshot.
+     * Whether the hold is a Redis key that is being released by force. A forced release clears the
+     * key's value. Unlike {@link #forcedReleases}, that evidence survives loading a snapshot.
      */
     private static boolean isRevokedKey(Grant hold) {
         Handover handover = hold.handover();

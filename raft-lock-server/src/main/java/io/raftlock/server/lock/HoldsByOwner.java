@@ -9,8 +9,8 @@ import java.util.TreeSet;
 /**
  * Tracks whether an owner within a session holds any lock. Owned by the state machine.
  *
- * <p>This is checked only when a request has to wait, whereas every grant and release would have to update an index. The
- * holds are therefore scanned, and indexed only while the session has many.
+ * <p>This is checked only when a request has to wait, whereas every grant and release would have to
+ * update an index. The holds are therefore scanned, and indexed only while the session has many.
  */
 final class HoldsByOwner {
     private static final int MAX_SCANNED = 128;
@@ -23,7 +23,10 @@ final class HoldsByOwner {
     private final Collection<Claim> holds;
     private @Nullable TreeSet<Claim> index;
 
-    /** Wraps a session's live collection of holds. The session must call {@link #added} or {@link #removed} after each change. */
+    /**
+     * Wraps a session's live collection of holds. The session must call {@link #added} or {@link
+     * #removed} after each change.
+     */
     HoldsByOwner(Collection<Claim> holds) {
         this.holds = holds;
     }

@@ -20,9 +20,11 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Lists locks and sessions for operators. Each call visits a bounded number of them, because no log entry can be applied during the call.
+ * Lists locks and sessions for operators. Each call visits a bounded number of them, because no log
+ * entry can be applied during the call.
  *
- * <p>A {@code page} parameter collects the results, and returns false for the first one that does not fit. A <i>party</i> is a holder or a waiter of a lock.
+ * <p>A {@code page} parameter collects the results, and returns false for the first one that does
+ * not fit. A <i>party</i> is a holder or a waiter of a lock.
  */
 public final class Inventory {
     /** The maximum number of locks or sessions that one call visits. */
@@ -148,15 +150,18 @@ public final class Inventory {
         return Optional.ofNullable(locks.find(name)).map(lock -> summary(lock, maxParties));
     }
 
-    /** Returns holds of the lock whose fencing token or {@link SpareTokens} match the given token. */
+    /**
+     * Returns holds of the lock whose fencing token or {@link SpareTokens} match the given token.
+     */
     public List<Grant> holdsWithToken(LockName name, long token, int maxCount) {
         Lock lock = locks.find(name);
         return lock == null ? List.of() : lock.withToken(token, maxCount);
     }
 
     /**
-     * Offers the stored entries (latches, resized semaphores and reservations) to the page in name order, until it is full. If
-     * only some entries of a name fit, the next call repeats all of them.
+     * Offers the stored entries (latches, resized semaphores and reservations) to the page in name
+     * order, until it is full. If only some entries of a name fit, the next call repeats all of
+     * them.
      *
      * @param afterName the cursor from the previous call, or an empty string
      * @return the next cursor, or empty at the end

@@ -21,8 +21,9 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * Applies the transactions of the Redis port. A key is a reservation (a hold without a session) that has a value, so it expires,
- * is counted and is listed like any other reservation. Owned by the state machine.
+ * Applies the transactions of the Redis port. A key is a reservation (a hold without a session)
+ * that has a value, so it expires, is counted and is listed like any other reservation. Owned by
+ * the state machine.
  */
 final class KeyCommands {
     private final Locks locks;
@@ -52,7 +53,10 @@ final class KeyCommands {
         return new Outcome.Done();
     }
 
-    /** Whether the transaction might create a key, because one of the keys that it would create does not exist yet. */
+    /**
+     * Whether the transaction might create a key, because one of the keys that it would create does
+     * not exist yet.
+     */
     boolean mayCreateKey(KeyTransaction transaction) {
         return transaction.taken().stream().anyMatch(name -> !exists(name));
     }
@@ -60,7 +64,8 @@ final class KeyCommands {
     /**
      * Atomically applies all changes whose guards are satisfied.
      *
-     * @param bypassedLocks the free locks that the transaction may acquire even though a lock set is waiting for them; see {@link SetPassing}
+     * @param bypassedLocks the free locks that the transaction may acquire even though a lock set
+     *     is waiting for them; see {@link SetPassing}
      */
     Outcome transact(
             LogPosition at,
@@ -107,7 +112,8 @@ final class KeyCommands {
 
     /**
      * Returns the result of a transaction that would succeed without changing anything, or else
-     * null. Also returns null if the transaction tests a TTL, because that requires the timestamp of a log entry.
+     * null. Also returns null if the transaction tests a TTL, because that requires the timestamp
+     * of a log entry.
      */
     @Nullable KeyResult dryRun(KeyTransaction transaction) {
         for (KeyTransaction.Test test : transaction.tests()) {
@@ -248,7 +254,8 @@ final class KeyCommands {
             case REPLACE -> update(name, key -> replaceValue(at, key, change.value(), endMillis));
             case DELETE -> claims.endKey(at, Objects.requireNonNull(holdOf(name)));
             case EXPIRE -> update(name, key -> key.withDeadline(endMillis));
-            case PROLONG -> update(name, key -> key.withDeadline(key.deadlineMillis() + change.millis()));
+            case PROLONG ->
+                    update(name, key -> key.withDeadline(key.deadlineMillis() + change.millis()));
             case ADOPT ->
                     update(
                             name,

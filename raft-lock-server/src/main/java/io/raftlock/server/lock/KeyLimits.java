@@ -1,7 +1,8 @@
 package io.raftlock.server.lock;
 
 /**
- * How long the keys of the Redis port may live. The limits are replicated, so that a cluster restored from a backup knows how long clients may still rely on their old keys.
+ * How long the keys of the Redis port may live. The limits are replicated, so that a cluster
+ * restored from a backup knows how long clients may still rely on their old keys.
  *
  * @param maxTtlMillis the maximum TTL of a key
  * @param allowsNoExpiry whether a key may have no expiry

@@ -13,8 +13,8 @@ import java.util.List;
 
 /**
  * Serves the Redis port's reads that need no log entry. Time arguments come from the running
- * cluster clock, which is ahead of the timestamp of the last applied entry. Use only during a read of the state,
- * when no entry is being applied.
+ * cluster clock, which is ahead of the timestamp of the last applied entry. Use only during a read
+ * of the state, when no entry is being applied.
  */
 public final class KeyReads {
     private final Sessions sessions;
@@ -46,7 +46,10 @@ public final class KeyReads {
                 : new KeyVersion(true, hold.token(), hold.deadlineMillis());
     }
 
-    /** Returns the request's result if the request is <i>idle</i>, meaning that applying it now would change nothing. Otherwise returns null. */
+    /**
+     * Returns the request's result if the request is <i>idle</i>, meaning that applying it now
+     * would change nothing. Otherwise returns null.
+     */
     public @Nullable KeyResult resultIfIdle(Request.Transact request, long nowMillis) {
         KeyTransaction transaction = request.transaction();
         for (LockName name : transaction.keys()) {

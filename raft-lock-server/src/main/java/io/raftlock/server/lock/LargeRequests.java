@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Indexes the waiters of one lock that request several permits, by permit count. Snapshots never read this index, so it is modified in place.
+ * Indexes the waiters of one lock that request several permits, by permit count. Snapshots never
+ * read this index, so it is modified in place.
  */
 final class LargeRequests {
     /**
@@ -46,7 +47,10 @@ final class LargeRequests {
         return List.copyOf(waiters.tailMap(Key.upperBound(permits)).values());
     }
 
-    /** Whether a waiter ahead of {@code place} has no timeout and requests more than {@code permits}. */
+    /**
+     * Whether a waiter ahead of {@code place} has no timeout and requests more than {@code
+     * permits}.
+     */
     boolean hasUntimedAbove(int permits, long place, WorkBudget.Search search) {
         Key next = waiters.higherKey(Key.upperBound(permits));
         while (next != null && search.step()) {

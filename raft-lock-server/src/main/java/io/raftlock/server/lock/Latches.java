@@ -50,7 +50,8 @@ final class Latches {
     }
 
     /**
-     * Whether the client may add a closed latch (one that has not reached zero). Each client's share of closed latches is limited, because they cannot be evicted.
+     * Whether the client may add a closed latch (one that has not reached zero). Each client's
+     * share of closed latches is limited, because they cannot be evicted.
      */
     boolean hasShareFor(String client) {
         return closedLatchShares.hasRoomFor(client);
@@ -100,7 +101,10 @@ final class Latches {
         evictionOrder.setEvictable(latch, entry.sequence(), false);
     }
 
-    /** Re-evaluates whether the latch may be evicted. Must be called whenever the result of {@link #isPinned} may have changed. */
+    /**
+     * Re-evaluates whether the latch may be evicted. Must be called whenever the result of {@link
+     * #isPinned} may have changed.
+     */
     void pinChanged(LockName name) {
         SequencedLatch entry = byName.get(name);
         if (entry != null && entry.latch().isOpen()) {

@@ -123,7 +123,11 @@ final class LegacyDeadlocks {
                         .toList();
     }
 
-    /** Attributes a cached hold to the blocked owner that is using it. If there is no such owner, returns an empty stream, because the client will release the lock on request. Other holds are returned unchanged. */
+    /**
+     * Attributes a cached hold to the blocked owner that is using it. If there is no such owner,
+     * returns an empty stream, because the client will release the lock on request. Other holds are
+     * returned unchanged.
+     */
     private Stream<Grant> attributeToActualOwner(Grant hold) {
         if (!hold.isCached()) {
             return Stream.of(hold);
@@ -136,7 +140,8 @@ final class LegacyDeadlocks {
         if (ownerWait == null) {
             return Stream.empty();
         }
-        LockRequest ownerRequest = new LockRequest(cachedClaim.name(), ownerWait.lock().owner(), 0, "");
+        LockRequest ownerRequest =
+                new LockRequest(cachedClaim.name(), ownerWait.lock().owner(), 0, "");
         return Stream.of(
                 new Grant(
                         new Claim(cachedClaim.session(), cachedClaim.number(), ownerRequest),

@@ -12,7 +12,11 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
-/** The format 6 rules for letting a request bypass ("pass") a waiting lock set, kept so that old logs replay unchanged. Bypasses are allowed in <i>rounds</i>, separated by <i>pauses</i> that give the set a chance to be granted. {@link SetPassing} has the current rules. */
+/**
+ * The format 6 rules for letting a request bypass ("pass") a waiting lock set, kept so that old
+ * logs replay unchanged. Bypasses are allowed in <i>rounds</i>, separated by <i>pauses</i> that
+ * give the set a chance to be granted. {@link SetPassing} has the current rules.
+ */
 final class LegacySetPasses {
     private static final long FIRST_PAUSE_MILLIS = 50;
     private static final long MAX_PAUSE_MILLIS = 3_600_000;
@@ -41,7 +45,10 @@ final class LegacySetPasses {
         this.reviewScheduler = reviewScheduler;
     }
 
-    /** Follows the wait-for graph from the given claim, and grants each waiter that may bypass a set. */
+    /**
+     * Follows the wait-for graph from the given claim, and grants each waiter that may bypass a
+     * set.
+     */
     void review(LogPosition at, Claim start, WorkBudget.Search search) {
         List<Claim> bypassingWaits = new ArrayList<>();
         Predicate<Claim> collectIfBypassing =
@@ -85,12 +92,15 @@ final class LegacySetPasses {
      * Returns the set's state after another bypass, or null if it may not be bypassed now.
      *
      * <p>Bypasses that cannot recur indefinitely are not counted: see {@link #isExempt}. Apart from
-     * those, a round allows one bypass per lock. If the set is still waiting after a pause, the callers that block it may need more locks, so a new round begins. The pause doubles each time, and so eventually
-     * outlasts the holds of independent callers, which end without needing another lock.
+     * those, a round allows one bypass per lock. If the set is still waiting after a pause, the
+     * callers that block it may need more locks, so a new round begins. The pause doubles each
+     * time, and so eventually outlasts the holds of independent callers, which end without needing
+     * another lock.
      *
      * @param token the token that the bypassing claim would get
      */
-    private @Nullable SetPass stateAfterBypass(Claim set, Claim claim, long token, long clockMillis) {
+    private @Nullable SetPass stateAfterBypass(
+            Claim set, Claim claim, long token, long clockMillis) {
         SetPass oldState = locks.setPasses().of(set);
         int requestedLocks = SetPasses.requestedLockMask(set, claim);
         long roundToken = oldState == null ? token : oldState.roundToken();
@@ -118,7 +128,13 @@ final class LegacySetPasses {
     }
 
     /**
-     * Whether a bypass is exempt from the round's limit. There are two cases: <ul><li>The set is blocked anyway, by an earlier waiter or by a hold from before the round. <li>The requested locks sort after one of the set's locks that is held. Such bypasses cannot recur indefinitely, and they let callers that lock in name order finish.</ul>
+     * Whether a bypass is exempt from the round's limit. There are two cases:
+     *
+     * <ul>
+     *   <li>The set is blocked anyway, by an earlier waiter or by a hold from before the round.
+     *   <li>The requested locks sort after one of the set's locks that is held. Such bypasses
+     *       cannot recur indefinitely, and they let callers that lock in name order finish.
+     * </ul>
      */
     private boolean isExempt(Claim set, int requestedLocks, long roundToken) {
         List<LockName> names = set.names();

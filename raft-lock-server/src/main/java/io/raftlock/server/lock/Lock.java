@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * A lock with its holds and its queue. It exists only while it is held or awaited. A free lock has
- * waiters only if it is a latch that has not reached zero, a lock set heads its queue, or the waiters' grants are
- * {@link Deferred deferred} to a later entry.
+ * waiters only if it is a latch that has not reached zero, a lock set heads its queue, or the
+ * waiters' grants are {@link Deferred deferred} to a later entry.
  *
  * <p>Instances are shared with snapshots, so each change returns a new version. Only the queue and
  * the shared holds are modified in place, and only while no snapshot refers to them; {@link
@@ -377,8 +377,11 @@ final class Lock {
                 : releasedLock.dequeue(upgrade, generation).enqueue(upgrade, generation);
     }
 
-    /** Returns the lock with the given total number of permits.
- * @param isInherited see {@link LockRecord#inheritedLimit} */
+    /**
+     * Returns the lock with the given total number of permits.
+     *
+     * @param isInherited see {@link LockRecord#inheritedLimit}
+     */
     Lock resize(int limit, boolean isInherited) {
         return holds == null ? this : with(null, holds.withLimit(limit, isInherited), waiters);
     }

@@ -5,14 +5,16 @@ import java.util.List;
 
 /**
  * All locks in the order in which they were added, in chunks, so that a snapshot copies only one
- * reference for each chunk. Chunks that have become sparse are merged: no matter which locks are removed, there is at most one chunk for every sixteen locks.
+ * reference for each chunk. Chunks that have become sparse are merged: no matter which locks are
+ * removed, there is at most one chunk for every sixteen locks.
  */
 final class LockChunks {
     /** Non-empty chunks, sorted by sequence number. */
     private final List<LockChunk> chunks = new ArrayList<>();
 
     /**
-     * The newest locks, which do not fill a chunk yet. Snapshots do not share this list, so it is cheap to modify. That matters because most locks are held only briefly.
+     * The newest locks, which do not fill a chunk yet. Snapshots do not share this list, so it is
+     * cheap to modify. That matters because most locks are held only briefly.
      */
     private final List<Lock> tail = new ArrayList<>(LockChunk.MAX_LOCKS);
 
@@ -96,8 +98,8 @@ final class LockChunks {
     }
 
     /**
-     * Copies the locks after this sequence number, which need not belong to an existing lock, and returns how many
-     * were copied.
+     * Copies the locks after this sequence number, which need not belong to an existing lock, and
+     * returns how many were copied.
      */
     int copyAfter(long sequence, Lock[] destination) {
         int count = 0;

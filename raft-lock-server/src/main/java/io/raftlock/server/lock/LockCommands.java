@@ -85,7 +85,8 @@ final class LockCommands {
             }
             case COUNT_DOWN -> {
                 endExpired(at, command.used());
-                yield storedCommands.countDown(at, session, (Request.CountDownWithLifetime) request);
+                yield storedCommands.countDown(
+                        at, session, (Request.CountDownWithLifetime) request);
             }
             case DELETE -> {
                 endExpired(at, command.used());
@@ -158,8 +159,9 @@ final class LockCommands {
     }
 
     /**
-     * Whether the current command has already granted this lock to the claim's owner. That happens if the command ended an expired hold for which the owner was queued. An owner's read hold and write hold must not share a token, or a release could not tell them
-     * apart.
+     * Whether the current command has already granted this lock to the claim's owner. That happens
+     * if the command ended an expired hold for which the owner was queued. An owner's read hold and
+     * write hold must not share a token, or a release could not tell them apart.
      */
     private boolean wasOwnerJustGranted(LogPosition at, Claim claim) {
         return claim.lock().mode().kind() == LockMode.Kind.READ_WRITE
@@ -245,7 +247,8 @@ final class LockCommands {
         // A cached hold can outlast the deadline of its forced release.
         long latestMillis =
                 forced == null ? Long.MAX_VALUE : Math.max(clockMillis, forced.deadlineMillis());
-        Grant extendedHold = hold.withDeadline(Math.min(latestMillis, clockMillis + extend.holdMillis()));
+        Grant extendedHold =
+                hold.withDeadline(Math.min(latestMillis, clockMillis + extend.holdMillis()));
         locks.replace(hold, extendedHold);
         return new Outcome.Granted(extendedHold.token(), extendedHold.deadlineMillis());
     }

@@ -10,7 +10,9 @@ import java.util.List;
  *
  * @param holds the holds, oldest first; a mutex has one, or none if a lock set waits for it
  * @param waiters the waiters in the order of the queue
- * @param inheritedLimit the permit count that a semaphore inherited from its oldest claim when its {@link SemaphoreLimit} was deleted; otherwise 0. It applies while the semaphore stays in use, and must be stored because the claims may declare different counts
+ * @param inheritedLimit the permit count that a semaphore inherited from its oldest claim when its
+ *     {@link SemaphoreLimit} was deleted; otherwise 0. It applies while the semaphore stays in use,
+ *     and must be stored because the claims may declare different counts
  */
 public record LockRecord(
         LockName name, List<Grant> holds, List<Claim> waiters, int inheritedLimit) {

@@ -15,7 +15,19 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Reads consecutive locks for one page of a listing. Not thread-safe. <p>No log entry can be applied while the state is being read, and most of a scan's time goes into fetching locks from memory. To keep the reads short, the scan has three steps: <ol><li>A first read copies references to the locks. <li>Held mutexes without waiters, which are immutable, are examined without blocking the state machine. <li>A second read fetches the clients that hold those mutexes, and summarizes the other locks.</ol> */
+/**
+ * Reads consecutive locks for one page of a listing. Not thread-safe.
+ *
+ * <p>No log entry can be applied while the state is being read, and most of a scan's time goes into
+ * fetching locks from memory. To keep the reads short, the scan has three steps:
+ *
+ * <ol>
+ *   <li>A first read copies references to the locks.
+ *   <li>Held mutexes without waiters, which are immutable, are examined without blocking the state
+ *       machine.
+ *   <li>A second read fetches the clients that hold those mutexes, and summarizes the other locks.
+ * </ol>
+ */
 public final class LockScan {
     /** Roughly the number of locks that fit into a response. */
     static final int MAX_LOCKS = 512;

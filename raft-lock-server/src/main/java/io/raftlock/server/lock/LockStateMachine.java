@@ -84,7 +84,8 @@ public final class LockStateMachine {
         inventory = new Inventory(sessions, locks, access);
         for (SessionRecord saved : from.sessions()) {
             String client = access.clientName(saved.user(), saved.metadata());
-            sessions.add(new Session(saved, sessions.countNewSession(client), sessions.blockedOwners()));
+            sessions.add(
+                    new Session(saved, sessions.countNewSession(client), sessions.blockedOwners()));
         }
         from.limits().forEach(locks.limits()::put);
         from.latches().forEach(locks.latches()::put);
@@ -280,7 +281,10 @@ public final class LockStateMachine {
         return reports;
     }
 
-    /** Returns the session's {@linkplain Recall recalls} to include in a keep-alive response; see {@link SessionRecalls#toTell}. */
+    /**
+     * Returns the session's {@linkplain Recall recalls} to include in a keep-alive response; see
+     * {@link SessionRecalls#toTell}.
+     */
     public List<Recall> recalls(SessionId id, long turn) {
         return recalls(id, turn, SessionRecalls.MAX_PER_KEEP_ALIVE);
     }
@@ -299,12 +303,19 @@ public final class LockStateMachine {
                 : SpareTokens.NONE;
     }
 
-    /** Returns the spare tokens to include when a grant is pushed to a waiting client. <p>This differs from {@link #spareTokens} only for a {@linkplain Claim#isProxy proxy}, which waits on behalf of a client's local queue. A proxy gets its tokens even if the hold has been recalled, and the recall is pushed with the grant. It gets none after a forced release. */
+    /**
+     * Returns the spare tokens to include when a grant is pushed to a waiting client.
+     *
+     * <p>This differs from {@link #spareTokens} only for a {@linkplain Claim#isProxy proxy}, which
+     * waits on behalf of a client's local queue. A proxy gets its tokens even if the hold has been
+     * recalled, and the recall is pushed with the grant. It gets none after a forced release.
+     */
     public SpareTokens spareTokensToPush(Grant hold) {
         Claim claim = hold.claim();
         return claim.isProxy()
                         && hold.isCached()
-                        && sessions.get(claim.session()).recalls().forcedRecall(claim.number()) == null
+                        && sessions.get(claim.session()).recalls().forcedRecall(claim.number())
+                                == null
                 ? hold.spare()
                 : spareTokens(hold);
     }
@@ -374,7 +385,10 @@ public final class LockStateMachine {
         return locks.totals().waiterCount();
     }
 
-    /** Whether any deadline is pending on the cluster clock. If so, an idle leader must propose {@link Command.Stamp} commands to advance that clock. */
+    /**
+     * Whether any deadline is pending on the cluster clock. If so, an idle leader must propose
+     * {@link Command.Stamp} commands to advance that clock.
+     */
     public boolean hasDeadlines() {
         return !locks.totals().deadlines().isEmpty()
                 || locks.totals().stored().hasDeadlines()

@@ -70,7 +70,8 @@ final class LockTotals {
     /**
      * Counts a new waiter.
      *
-     * @param canonicalName maps a name to the equal instance in the lock table, so that no copy is retained
+     * @param canonicalName maps a name to the equal instance in the lock table, so that no copy is
+     *     retained
      */
     void waitBegan(Claim claim, UnaryOperator<LockName> canonicalName) {
         waiterCount++;

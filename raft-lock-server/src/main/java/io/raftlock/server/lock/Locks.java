@@ -32,7 +32,10 @@ final class Locks {
     private final Latches latches;
     private final Rules rules;
 
-    /** Mutexes with several waiters that stay free because the first waiter is a lock set that is still waiting for another lock. */
+    /**
+     * Mutexes with several waiters that stay free because the first waiter is a lock set that is
+     * still waiting for another lock.
+     */
     private final TreeSet<LockName> keptFreeLocks = new TreeSet<>();
 
     /** Waiters that the current command may have put into a wait cycle with a lock set. */
@@ -261,7 +264,8 @@ final class Locks {
     }
 
     /**
-     * Enqueues the claim, and returns its 1-based position; for a lock set, its highest position in any queue.
+     * Enqueues the claim, and returns its 1-based position; for a lock set, its highest position in
+     * any queue.
      */
     int enqueue(Claim claim) {
         int position = 0;
@@ -340,7 +344,8 @@ final class Locks {
     }
 
     /**
-     * Grants as many waiters of {@code newVersion} as possible, and stores the result in place of {@code oldVersion}. Removes the lock if it is no longer in use.
+     * Grants as many waiters of {@code newVersion} as possible, and stores the result in place of
+     * {@code oldVersion}. Removes the lock if it is no longer in use.
      */
     private void admitAndStore(Lock oldVersion, Lock newVersion, Admission admission) {
         Lock now = newVersion;
@@ -371,7 +376,10 @@ final class Locks {
         }
     }
 
-    /** Whether a lock set is next in line, and can be granted, on all its locks other than the excluded one. */
+    /**
+     * Whether a lock set is next in line, and can be granted, on all its locks other than the
+     * excluded one.
+     */
     private boolean isNextElsewhere(Claim claim, LockName excludedLock) {
         return claim.names().stream()
                 .filter(name -> !name.equals(excludedLock))
@@ -383,7 +391,9 @@ final class Locks {
             for (LockName name : grant.claim().names()) {
                 if (!name.equals(excludedLock)) {
                     Lock lock = get(name);
-                    replace(lock, lock.dequeue(grant.claim(), generation).withHold(grant, generation));
+                    replace(
+                            lock,
+                            lock.dequeue(grant.claim(), generation).withHold(grant, generation));
                 }
             }
         }
@@ -427,8 +437,8 @@ final class Locks {
     }
 
     /**
-     * Whether to count the claim when restoring the named lock from a snapshot. A lock set appears in the record of each of its locks,
-     * but counts only under the first.
+     * Whether to count the claim when restoring the named lock from a snapshot. A lock set appears
+     * in the record of each of its locks, but counts only under the first.
      */
     static boolean isCountedUnder(Claim claim, LockName record) {
         return claim.name().equals(record);

@@ -8,7 +8,8 @@ import java.util.Objects;
 
 /**
  * All locks at one position of the log, in order, for any thread to read. Records are made on each
- * read and not kept: there may be millions, and garbage collection is cheap only if they are short-lived.
+ * read and not kept: there may be millions, and garbage collection is cheap only if they are
+ * short-lived.
  */
 final class LocksView extends AbstractList<LockRecord> {
     private final List<LockChunk> chunks;

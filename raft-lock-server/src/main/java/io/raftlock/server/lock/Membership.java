@@ -8,9 +8,10 @@ import java.util.Optional;
  * The cluster's members, and any membership change in progress. Only the Raft engine's
  * configuration determines who votes; every member of that configuration is also listed here.
  *
- * @param version the log position of the command that set this membership; 0 if none has, as in clusters of
- *     older versions
- * @param lastIncarnation the highest {@linkplain MemberRecord#incarnation incarnation} assigned to a member
+ * @param version the log position of the command that set this membership; 0 if none has, as in
+ *     clusters of older versions
+ * @param lastIncarnation the highest {@linkplain MemberRecord#incarnation incarnation} assigned to
+ *     a member
  * @param voters the voters, excluding members that are still being added
  * @param steps the remaining steps of the change, which the leader executes in order
  */

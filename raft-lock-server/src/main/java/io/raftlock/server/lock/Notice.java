@@ -48,7 +48,10 @@ public sealed interface Notice {
         }
     }
 
-    /** The client is asked to give up a hold. The reason is the one that an operator gave for a forced release, or else empty. */
+    /**
+     * The client is asked to give up a hold. The reason is the one that an operator gave for a
+     * forced release, or else empty.
+     */
     record HoldRecalled(SessionId session, Recall recall, String reason) implements Notice {
 
         @Override

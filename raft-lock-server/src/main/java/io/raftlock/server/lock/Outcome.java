@@ -83,7 +83,10 @@ public sealed interface Outcome {
         }
     }
 
-    /** A command proposed by the leader itself had no effect, because it was overtaken by another change to the state on which it was based. */
+    /**
+     * A command proposed by the leader itself had no effect, because it was overtaken by another
+     * change to the state on which it was based.
+     */
     record Overtaken() implements Outcome {
         @Override
         public Kind kind() {

@@ -42,7 +42,10 @@ public final class Quotas {
         return table;
     }
 
-    /** Returns how much of the quota is in use; 0 for resources that the leader counts outside the state machine, such as connections. */
+    /**
+     * Returns how much of the quota is in use; 0 for resources that the leader counts outside the
+     * state machine, such as connections.
+     */
     public int used(Quota quota) {
         Usage usage =
                 isForPrefix(quota)

@@ -3,7 +3,8 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.ProtocolLimits;
 
 /**
- * A demand that a client give up a hold, because the client has cached a lock that is wanted elsewhere, or because an operator is forcing a release.
+ * A demand that a client give up a hold, because the client has cached a lock that is wanted
+ * elsewhere, or because an operator is forcing a release.
  *
  * @param number the request number of the hold's acquire
  * @param graceEndMillis the cluster time at which the revocation grace period ends; 0 for an

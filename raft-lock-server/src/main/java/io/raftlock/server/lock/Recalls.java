@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Issues {@link SpareTokens} for cached locks, asks clients to give such locks back (a {@link Recall}) when others request them, and
- * applies forced releases. Owned by the state machine.
+ * Issues {@link SpareTokens} for cached locks, asks clients to give such locks back (a {@link
+ * Recall}) when others request them, and applies forced releases. Owned by the state machine.
  */
 final class Recalls {
     private final Sessions sessions;
@@ -39,7 +39,12 @@ final class Recalls {
         }
     }
 
-    /** Issues the log entry's unused positions as spare tokens to the holds that asked for them. Spare tokens exceed every token granted in the entry, so a hold that has already ended must not get any. If the lock has waiters, the hold gets tokens only if it is a {@linkplain Claim#isProxy proxy} for several callers in its client, and it is recalled at once. */
+    /**
+     * Issues the log entry's unused positions as spare tokens to the holds that asked for them.
+     * Spare tokens exceed every token granted in the entry, so a hold that has already ended must
+     * not get any. If the lock has waiters, the hold gets tokens only if it is a {@linkplain
+     * Claim#isProxy proxy} for several callers in its client, and it is recalled at once.
+     */
     void entryEnded(SpareTokens spare, List<Notice> notices) {
         List<Notice> recallNotices = new ArrayList<>(0);
         for (Claim claim : tokenRequests) {
@@ -89,8 +94,8 @@ final class Recalls {
     }
 
     /**
-     * Sets a deadline for the selected holds and notifies their holders. Repeating the command never postpones
-     * the deadline.
+     * Sets a deadline for the selected holds and notifies their holders. Repeating the command
+     * never postpones the deadline.
      */
     Outcome forceRelease(Command.ForceRelease force, long clockMillis, List<Notice> notices) {
         if (force.graceMillis() < 0 || force.graceMillis() > ProtocolLimits.MAX_HOLD_MILLIS) {

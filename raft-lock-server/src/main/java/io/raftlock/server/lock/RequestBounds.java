@@ -22,7 +22,8 @@ final class RequestBounds {
                     && isSingleLockWithoutMinHold(lock)
                     && lock.mode().equals(LockMode.MUTEX);
         }
-        return isDuration(maxHoldMillis) && (isSingleLockWithoutMinHold(lock) || hasValidTerms(lock));
+        return isDuration(maxHoldMillis)
+                && (isSingleLockWithoutMinHold(lock) || hasValidTerms(lock));
     }
 
     /** Whether the extra terms are valid for the request. */
@@ -62,7 +63,10 @@ final class RequestBounds {
                 && new LinkedHashSet<>(names).size() == names.size();
     }
 
-    /** Whether the hold can become a reservation, which outlives its session. Only a hold of a single mutex can. */
+    /**
+     * Whether the hold can become a reservation, which outlives its session. Only a hold of a
+     * single mutex can.
+     */
     static boolean canBeReserved(LockRequest lock) {
         return lock.mode().equals(LockMode.MUTEX) && !lock.isSet();
     }

@@ -45,7 +45,8 @@ final class ReservationCommands {
         claims.reports().ended(hold, HoldRecord.Outcome.DETACHED);
         session.remove(hold.claim());
         locks.replace(
-                hold, hold.toReservation(untilMillis, detach.secret(), claims.chargedClient(session)));
+                hold,
+                hold.toReservation(untilMillis, detach.secret(), claims.chargedClient(session)));
         return new Outcome.Granted(hold.token(), untilMillis);
     }
 
@@ -75,12 +76,18 @@ final class ReservationCommands {
         }
         claims.reports().ended(reserved, HoldRecord.Outcome.TAKEN_UP);
         Grant grant = claims.grant(at, claim);
-        locks.replace(reserved, rules.tracksHandovers() ? grant.withReplacedReservation(reserved) : grant);
+        locks.replace(
+                reserved,
+                rules.tracksHandovers() ? grant.withReplacedReservation(reserved) : grant);
         session.addHold(claim);
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
     }
 
-    /** Returns the token under which to look up the reservation. This is normally the token in the request, but restoring a backup gives each reservation a new token that the client does not know. */
+    /**
+     * Returns the token under which to look up the reservation. This is normally the token in the
+     * request, but restoring a backup gives each reservation a new token that the client does not
+     * know.
+     */
     private long reservedToken(Request.TakeUp takeUp) {
         Lock lock = locks.find(takeUp.lock().name());
         Grant hold = lock == null ? null : lock.oldestGrant();

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /** An open session of a client. Whatever it holds or waits for ends with it. */
 final class Session {
-    private static final LockRequest PLACEHOLDER_LOCK = new LockRequest(new LockName("any"), 0, 0, "");
+    private static final LockRequest PLACEHOLDER_LOCK =
+            new LockRequest(new LockName("any"), 0, 0, "");
     private static final Comparator<Claim> BY_NUMBER =
             (one, other) -> Long.compare(one.number(), other.number());
 
@@ -35,13 +36,20 @@ final class Session {
     private final Usage usage;
 
     private final BlockedOwners blockedOwners;
+
     /** The log position of the session's last command. */
     private long lastCommand;
 
-    /** The cluster time at which the TTL ends, according to a {@link Command.CheckpointTtl}; 0 without a checkpoint. */
+    /**
+     * The cluster time at which the TTL ends, according to a {@link Command.CheckpointTtl}; 0
+     * without a checkpoint.
+     */
     private long deadlineMillis;
 
-    /** The holds by request number. This and {@link #waits} are sets rather than maps, because a boxed key would add 24 bytes to each of millions of claims. */
+    /**
+     * The holds by request number. This and {@link #waits} are sets rather than maps, because a
+     * boxed key would add 24 bytes to each of millions of claims.
+     */
     private final TreeSet<Claim> holds = new TreeSet<>(BY_NUMBER);
 
     private final TreeSet<Claim> waits = new TreeSet<>(BY_NUMBER);
@@ -228,7 +236,12 @@ final class Session {
         return Stream.concat(holds.tailSet(first).stream(), waits.tailSet(first).stream());
     }
 
-    /** Returns the request number above which this session's waits may delay the release of the hold. Normally this is the hold's own number, because the holder can only be blocked in a later request. If the session has {@linkplain Claim#isProxy proxies}, it is 0, because the holder may be queued in its client behind a proxy that was sent earlier. */
+    /**
+     * Returns the request number above which this session's waits may delay the release of the
+     * hold. Normally this is the hold's own number, because the holder can only be blocked in a
+     * later request. If the session has {@linkplain Claim#isProxy proxies}, it is 0, because the
+     * holder may be queued in its client behind a proxy that was sent earlier.
+     */
     long lowerBoundOfDelayingWaits(Claim hold) {
         return proxyCount > 0 ? 0 : hold.number();
     }

@@ -160,8 +160,8 @@ final class SessionCommands {
     }
 
     /**
-     * Restarts the restore grace period. Once a session is open, the cluster is already serving,
-     * so it is too late to protect holders from before the restore, and the command is refused.
+     * Restarts the restore grace period. Once a session is open, the cluster is already serving, so
+     * it is too late to protect holders from before the restore, and the command is refused.
      */
     Outcome restartGrace(LogPosition at, Command.RestartGrace restart) {
         if (!epoch.isRestored() || sessions.size() > 0) {

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The {@linkplain Recall recalls} (demands to give up a hold) of one session. They are replicated, so that any leader can resend them. */
+/**
+ * The {@linkplain Recall recalls} (demands to give up a hold) of one session. They are replicated,
+ * so that any leader can resend them.
+ */
 final class SessionRecalls {
     /**
      * The maximum number of pending recalls, and of {@linkplain Recall#isEnforced enforced} ones,
@@ -75,14 +78,17 @@ final class SessionRecalls {
     /**
      * Returns the recalls to tell the client about in a keep-alive response.
      *
-     * @param pageSelector selects the page, modulo the number of pages, if the pending recalls do not fit into one
+     * @param pageSelector selects the page, modulo the number of pages, if the pending recalls do
+     *     not fit into one
      */
     List<Recall> toTell(long pageSelector, long pageSize) {
         if (pendingRecalls.isEmpty() && enforcedRecalls.isEmpty()) {
             return List.of();
         }
         long page =
-                Math.floorMod(pageSelector, Math.max(1, (pendingRecalls.size() + pageSize - 1) / pageSize));
+                Math.floorMod(
+                        pageSelector,
+                        Math.max(1, (pendingRecalls.size() + pageSize - 1) / pageSize));
         return Stream.concat(
                         pendingRecalls.values().stream().skip(page * pageSize).limit(pageSize),
                         enforcedRecalls.stream())

@@ -11,8 +11,8 @@ import java.util.List;
  *
  * @param user the id of the user that opened it
  * @param lastCommand the position of the last command that came from the session
- * @param deadlineMillis the cluster time at which the TTL ends, according to a {@link Command.CheckpointTtl}; 0 without a
- *     checkpoint
+ * @param deadlineMillis the cluster time at which the TTL ends, according to a {@link
+ *     Command.CheckpointTtl}; 0 without a checkpoint
  * @param answeredUpTo the request number up to which the client has acknowledged all answers
  * @param answers the answers to the requests above that number, in the order of their numbers
  */

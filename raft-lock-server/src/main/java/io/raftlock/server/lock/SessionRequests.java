@@ -5,7 +5,10 @@ import io.raftlock.protocol.SessionId;
 import java.util.List;
 import java.util.Optional;
 
-/** A read-only view of the sessions' requests. Valid only while the caller keeps log entries from being applied. */
+/**
+ * A read-only view of the sessions' requests. Valid only while the caller keeps log entries from
+ * being applied.
+ */
 public final class SessionRequests {
     private final Sessions sessions;
 
@@ -13,7 +16,9 @@ public final class SessionRequests {
         this.sessions = sessions;
     }
 
-    /** Returns the acquire with this request number, if it is waiting for its lock or holding it. */
+    /**
+     * Returns the acquire with this request number, if it is waiting for its lock or holding it.
+     */
     public Optional<Claim> claim(SessionId id, long number) {
         return find(id).map(session -> session.claim(number));
     }
@@ -23,12 +28,18 @@ public final class SessionRequests {
         return find(id).map(session -> session.recalls().of(number));
     }
 
-    /** Returns the holds and waits, across all sessions, whose request number is at least {@code number}. */
+    /**
+     * Returns the holds and waits, across all sessions, whose request number is at least {@code
+     * number}.
+     */
     public List<Claim> claimsFrom(long number) {
         return sessions.all().stream().flatMap(session -> session.claimsFrom(number)).toList();
     }
 
-    /** Whether the request number is unused, so that a command with it would be applied rather than treated as a retry. */
+    /**
+     * Whether the request number is unused, so that a command with it would be applied rather than
+     * treated as a retry.
+     */
     public boolean isUnused(SessionId id, long number) {
         return find(id).filter(session -> session.requests().answerTo(number) == null).isPresent();
     }

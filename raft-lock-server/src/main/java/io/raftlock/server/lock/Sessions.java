@@ -64,7 +64,9 @@ final class Sessions {
         return session;
     }
 
-    /** Returns the client that opened the session, or an unnamed client if the session is not open. */
+    /**
+     * Returns the client that opened the session, or an unnamed client if the session is not open.
+     */
     ClientMetadata client(SessionId id) {
         Session session = byId.get(id);
         return session == null ? new ClientMetadata("", "", 0) : session.metadata();
@@ -131,7 +133,10 @@ final class Sessions {
         return List.copyOf(byUser.getOrDefault(user, Set.of()));
     }
 
-    /** Returns the sessions that the nodes' Redis gateways have opened for this client, oldest first. */
+    /**
+     * Returns the sessions that the nodes' Redis gateways have opened for this client, oldest
+     * first.
+     */
     Collection<Session> ofRedisUser(String client) {
         return byRedisUser.getOrDefault(client, Set.of());
     }

@@ -10,17 +10,18 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Lets a claim bypass ("pass") the lock sets that are waiting for a lock that the claim's caller holds. A <i>lock set</i> is a request for several locks at once. Owned by the state machine.
+ * Lets a claim bypass ("pass") the lock sets that are waiting for a lock that the claim's caller
+ * holds. A <i>lock set</i> is a request for several locks at once. Owned by the state machine.
  *
  * <p>To avoid starvation, a waiting set keeps later requests from acquiring its free locks. A
  * caller that holds one of the set's locks and requests another would then wait forever, even if
  * all callers lock in a fixed order. Such a claim is granted as soon as its locks are free,
- * provided that every set at the head of those locks' queues is waiting for the caller, directly or indirectly. Queues
- * are never reordered.
+ * provided that every set at the head of those locks' queues is waiting for the caller, directly or
+ * indirectly. Queues are never reordered.
  *
- * <p>A short search for such claims runs whenever a wait begins or a set keeps a lock free. The leader's {@link
- * Command.Stamp} commands trigger a longer, periodic <i>review</i>, which finds what the short
- * search missed and what {@link SetRounds} postponed.
+ * <p>A short search for such claims runs whenever a wait begins or a set keeps a lock free. The
+ * leader's {@link Command.Stamp} commands trigger a longer, periodic <i>review</i>, which finds
+ * what the short search missed and what {@link SetRounds} postponed.
  */
 final class SetPassing {
     private static final int SHORT_SEARCH_STEPS = 512;
@@ -38,6 +39,7 @@ final class SetPassing {
     private final SetQueues queues;
     private final LegacySetPasses legacy;
     private long nextReviewMillis;
+
     /** The lock name after which the review resumes; empty to start over. */
     private String reviewedUpTo;
 
@@ -63,13 +65,17 @@ final class SetPassing {
     }
 
     /**
-     * Tries to let a new claim bypass the sets that block it. If this returns true, the bypass has been recorded and the claim must be granted.
+     * Tries to let a new claim bypass the sets that block it. If this returns true, the bypass has
+     * been recorded and the claim must be granted.
      */
     boolean tryBypass(LogPosition at, Claim claim) {
         return tryBypass(at, claim, budget.search(SHORT_SEARCH_STEPS));
     }
 
-    /** Tries to let a Redis transaction bypass the set that is waiting for a free lock, and returns whether it may. */
+    /**
+     * Tries to let a Redis transaction bypass the set that is waiting for a free lock, and returns
+     * whether it may.
+     */
     boolean tryBypass(LogPosition at, Request.Transact request, LockName name) {
         Lock lock = locks.find(name);
         return rules.bypassesSetsByCaller()
@@ -120,7 +126,10 @@ final class SetPassing {
         }
     }
 
-    /** Follows the wait-for graph from the given claim, and grants each waiter that may bypass a set. */
+    /**
+     * Follows the wait-for graph from the given claim, and grants each waiter that may bypass a
+     * set.
+     */
     private void review(LogPosition at, Claim start, WorkBudget.Search search) {
         if (!rules.bypassesSetsByCaller()) {
             legacy.review(at, start, search);
@@ -138,7 +147,14 @@ final class SetPassing {
         }
     }
 
-    /** Returns the waiters in the claim's wait-for graph that are blocked only by sets. <p>The first element is chosen pseudo-randomly from the log position, because in a fixed order callers could take turns forever. Three times out of four it is chosen among the newest waiters. Those are more likely to hold a lock, as callers that hold nothing have usually waited longer. */
+    /**
+     * Returns the waiters in the claim's wait-for graph that are blocked only by sets.
+     *
+     * <p>The first element is chosen pseudo-randomly from the log position, because in a fixed
+     * order callers could take turns forever. Three times out of four it is chosen among the newest
+     * waiters. Those are more likely to hold a lock, as callers that hold nothing have usually
+     * waited longer.
+     */
     private List<Claim> candidates(LogPosition at, Claim start, WorkBudget.Search search) {
         List<Claim> candidates = new ArrayList<>();
         int stepsReservedForBypasses = search.stepsLeft() / 2;

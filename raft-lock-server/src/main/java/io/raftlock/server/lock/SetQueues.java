@@ -21,7 +21,10 @@ final class SetQueues {
         return session != null && session.isWaiting(claim.number());
     }
 
-    /** Returns the lock sets that head the queues of the claim's locks. The result is empty if anything other than a lock set blocks the claim. */
+    /**
+     * Returns the lock sets that head the queues of the claim's locks. The result is empty if
+     * anything other than a lock set blocks the claim.
+     */
     Set<Claim> setsAhead(Claim claim, WorkBudget.Search search) {
         Set<Claim> sets = new TreeSet<>(Claim.ORDER);
         for (LockName name : claim.names()) {
@@ -40,7 +43,9 @@ final class SetQueues {
         return sets;
     }
 
-    /** Whether the set waits, directly or indirectly, for a hold whose release the claim may delay. */
+    /**
+     * Whether the set waits, directly or indirectly, for a hold whose release the claim may delay.
+     */
     boolean waitsFor(Claim set, Claim claim, WorkBudget.Search search, Scope scope) {
         return new WaitWalk(sessions, locks, search, scope).waitsFor(set, claim);
     }

@@ -11,13 +11,19 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Limits how often requests may bypass a waiting lock set (a request for several locks at once). {@link SetPassing} considers a request if its session holds a lock that the set is waiting for. But that lock may be held by a different caller in the session, so unlimited bypasses could starve the set.
- * Owned by the state machine.
+ * Limits how often requests may bypass a waiting lock set (a request for several locks at once).
+ * {@link SetPassing} considers a request if its session holds a lock that the set is waiting for.
+ * But that lock may be held by a different caller in the session, so unlimited bypasses could
+ * starve the set. Owned by the state machine.
  *
- * <p>Such requests bypass the set in rounds that are guaranteed to end: see {@link #allowsBypass}. A
- * round is followed by a <i>pause</i>, in which requests wait so that the set can be granted. If
- * the set is still waiting after a pause, a caller that blocks it may need another lock, so a new round
- * begins. <p>Pauses grow until they outlast the holds of independent callers, which end without needing another lock. The growth depends on how long callers were seen to be working, so idle time in one pause does not inflate the next.
+ * <p>Such requests bypass the set in rounds that are guaranteed to end: see {@link #allowsBypass}.
+ * A round is followed by a <i>pause</i>, in which requests wait so that the set can be granted. If
+ * the set is still waiting after a pause, a caller that blocks it may need another lock, so a new
+ * round begins.
+ *
+ * <p>Pauses grow until they outlast the holds of independent callers, which end without needing
+ * another lock. The growth depends on how long callers were seen to be working, so idle time in one
+ * pause does not inflate the next.
  */
 final class SetRounds {
     private static final long FIRST_PAUSE_MILLIS = 50;
@@ -71,7 +77,10 @@ final class SetRounds {
                 : null;
     }
 
-    /** Starts a pause in the bypasses of the set, unless one has already begun. Returns the cluster time at which the pause ends. */
+    /**
+     * Starts a pause in the bypasses of the set, unless one has already begun. Returns the cluster
+     * time at which the pause ends.
+     */
     long pause(Claim set, long clockMillis) {
         SetPass round = locks.setPasses().of(set);
         if (round == null || round.roundToken() != PAUSED) {
@@ -128,8 +137,10 @@ final class SetRounds {
     }
 
     /**
-     * Whether the next round allows bypasses in name order. Such bypasses help callers that lock in name order to finish. However, they also let callers that use another order begin a new sequence of locks, which delays the set. The cluster cannot tell the two kinds of caller apart, so the rule
-     * is toggled each time the pause doubles.
+     * Whether the next round allows bypasses in name order. Such bypasses help callers that lock in
+     * name order to finish. However, they also let callers that use another order begin a new
+     * sequence of locks, which delays the set. The cluster cannot tell the two kinds of caller
+     * apart, so the rule is toggled each time the pause doubles.
      */
     private static boolean nextRoundUsesNameOrder(SetPass pause) {
         return Long.numberOfLeadingZeros(pause.pauseMillis()) % 2 == 0;
@@ -139,8 +150,19 @@ final class SetRounds {
         return pause.lastPassMillis() + pause.pauseMillis();
     }
 
-    /** Whether the current round allows a bypass. There are two cases: <ul><li>The set is blocked anyway, by an earlier waiter or by a hold that {@linkplain #keepsRoundOpen keeps the round open}. <li>The bypass is in <i>name order</i>: the requested locks sort after one of the set's locks that is held and not marked in {@link SetPass#passedLocks}. This lets callers that lock in name order finish.</ul> */
-    private boolean allowsBypass(SetPass round, Claim set, int requestedLocks, boolean isNewRequest) {
+    /**
+     * Whether the current round allows a bypass. There are two cases:
+     *
+     * <ul>
+     *   <li>The set is blocked anyway, by an earlier waiter or by a hold that {@linkplain
+     *       #keepsRoundOpen keeps the round open}.
+     *   <li>The bypass is in <i>name order</i>: the requested locks sort after one of the set's
+     *       locks that is held and not marked in {@link SetPass#passedLocks}. This lets callers
+     *       that lock in name order finish.
+     * </ul>
+     */
+    private boolean allowsBypass(
+            SetPass round, Claim set, int requestedLocks, boolean isNewRequest) {
         List<LockName> names = set.names();
         LockName firstRequested =
                 IntStream.range(0, names.size())
@@ -164,7 +186,8 @@ final class SetRounds {
 
     /**
      * Whether the hold keeps the round open. The first round lasts as long as the holds that
-     * predate it. A later round exists to let one caller finish: the one whose request began the round. It therefore admits only new requests, not those already queued.
+     * predate it. A later round exists to let one caller finish: the one whose request began the
+     * round. It therefore admits only new requests, not those already queued.
      */
     private static boolean keepsRoundOpen(SetPass round, Grant hold, boolean isNewRequest) {
         return round.pauseMillis() == 0

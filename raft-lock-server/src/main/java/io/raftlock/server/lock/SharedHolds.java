@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The holds of a read-write lock, semaphore or latch in log order, and any pending upgrade from read to write.
+ * The holds of a read-write lock, semaphore or latch in log order, and any pending upgrade from
+ * read to write.
  *
  * <p>Shared with snapshots and copied on write like a {@link FairQueue}: mutators return the
  * instance to use from then on.

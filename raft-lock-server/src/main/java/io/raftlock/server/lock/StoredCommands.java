@@ -10,7 +10,8 @@ import io.raftlock.protocol.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the commands for latches and resized semaphores. Both are <i>stored</i> independently of any session, and are deleted when their lifetime ends. Owned by the state machine.
+ * Applies the commands for latches and resized semaphores. Both are <i>stored</i> independently of
+ * any session, and are deleted when their lifetime ends. Owned by the state machine.
  */
 final class StoredCommands {
     private final Locks locks;
@@ -120,7 +121,8 @@ final class StoredCommands {
                         (oldLatch == null ? countDown.count() : oldLatch.remaining())
                                 - countDown.by());
         if (countDown.by() > 0) {
-            Outcome capacityRefusal = oldLatch == null ? refusalForNewLatch(session, name, remaining) : null;
+            Outcome capacityRefusal =
+                    oldLatch == null ? refusalForNewLatch(session, name, remaining) : null;
             if (capacityRefusal != null) {
                 return capacityRefusal;
             }

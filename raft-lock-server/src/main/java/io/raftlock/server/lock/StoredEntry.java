@@ -4,7 +4,8 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Quota;
 
 /**
- * A latch, resized semaphore or reservation: state that stays stored after the session that created it has ended.
+ * A latch, resized semaphore or reservation: state that stays stored after the session that created
+ * it has ended.
  *
  * @param client the client whose quota it counts against; empty if the entry is older than format 6
  * @param count the initial count of a latch, or the permits of a semaphore; 1 for a reservation

@@ -12,7 +12,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Indexes all {@link StoredEntry stored entries} by name and deadline, counts them, and charges them to the quotas of their clients and name prefixes. Derived from the tables that own the entries.
+ * Indexes all {@link StoredEntry stored entries} by name and deadline, counts them, and charges
+ * them to the quotas of their clients and name prefixes. Derived from the tables that own the
+ * entries.
  */
 final class StoredIndex {
     private static final Comparator<StoredEntry> BY_NAME =

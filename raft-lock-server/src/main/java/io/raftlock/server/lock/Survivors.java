@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The sessionless state that survives a restore from a backup. The restored cluster's clock starts at 0, and each
- * deadline keeps its remaining time, because the age of the backup is unknown.
+ * The sessionless state that survives a restore from a backup. The restored cluster's clock starts
+ * at 0, and each deadline keeps its remaining time, because the age of the backup is unknown.
  */
 public final class Survivors {
     private final Snapshot backup;

@@ -27,7 +27,10 @@ final class Usage {
         byCode[resource.code()] += delta;
     }
 
-    /** Returns the amount; 0 for resources that the leader counts outside the state machine, such as connections. */
+    /**
+     * Returns the amount; 0 for resources that the leader counts outside the state machine, such as
+     * connections.
+     */
     int of(Quota.Resource resource) {
         return byCode[resource.code()];
     }

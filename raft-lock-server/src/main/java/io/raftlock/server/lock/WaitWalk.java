@@ -22,10 +22,12 @@ import java.util.stream.StreamSupport;
 
 /**
  * A single breadth-first traversal of a claim's wait-for graph. Edges lead from a wait to the holds
- * of its locks, or, if a lock is free, to the lock set that heads its queue. Edges also lead from a hold to the waits that may delay
- * its release.
+ * of its locks, or, if a lock is free, to the lock set that heads its queue. Edges also lead from a
+ * hold to the waits that may delay its release.
  *
- * <p>The cluster cannot always tell which waits delay a release, because an application can hold a lock as one {@link Owner} while it requests another lock as a different one. The {@link Scope} determines what is assumed. The state must not change during a traversal.
+ * <p>The cluster cannot always tell which waits delay a release, because an application can hold a
+ * lock as one {@link Owner} while it requests another lock as a different one. The {@link Scope}
+ * determines what is assumed. The state must not change during a traversal.
  */
 final class WaitWalk {
     /** Which requests are assumed to delay the release of a hold. */
@@ -81,7 +83,8 @@ final class WaitWalk {
                 || switch (scope) {
                     case OWNER -> false;
                     case CALLER -> session.isNested(request, hold, search);
-                    case SESSION, CLIENT -> session.lowerBoundOfDelayingWaits(hold.claim()) < request.number();
+                    case SESSION, CLIENT ->
+                            session.lowerBoundOfDelayingWaits(hold.claim()) < request.number();
                 };
     }
 
@@ -161,8 +164,8 @@ final class WaitWalk {
     }
 
     /**
-     * Adds to the frontier the waits of the next user who owns a visited Redis key. These waits are followed last, as a user may have
-     * many sessions.
+     * Adds to the frontier the waits of the next user who owns a visited Redis key. These waits are
+     * followed last, as a user may have many sessions.
      */
     private void followKeyOwner() {
         meteredStream(sessions.ofRedisUser(unfollowedKeyOwners.remove()))
@@ -172,7 +175,8 @@ final class WaitWalk {
     }
 
     /**
-     * Streams the elements, charging one search step for each. Avoids {@link Collection#stream}, which might traverse the whole collection to compute its size.
+     * Streams the elements, charging one search step for each. Avoids {@link Collection#stream},
+     * which might traverse the whole collection to compute its size.
      */
     private <T> Stream<T> meteredStream(Collection<T> elements) {
         return StreamSupport.stream(

@@ -74,13 +74,17 @@ final class Waits {
                         ErrorCode.DEADLOCK, DeadlockText.of(cycle, sessions::client, rules));
     }
 
-    /** Breaks the deadlocks caused by shrinking a semaphore. Every such deadlock involves a holder of the semaphore. */
+    /**
+     * Breaks the deadlocks caused by shrinking a semaphore. Every such deadlock involves a holder
+     * of the semaphore.
+     */
     void refuseDeadlocked(LogPosition at, LockName name) {
         Lock lock = locks.find(name);
         if (lock == null || lock.waiterCount() == 0) {
             return;
         }
-        for (Grant hold : sessions.blockedOwners().holdsOfBlockedOwners(lock, null, budget.search())) {
+        for (Grant hold :
+                sessions.blockedOwners().holdsOfBlockedOwners(lock, null, budget.search())) {
             Claim wait = sessions.blockedOwners().waitOfHolder(hold);
             Outcome.Refused refusal =
                     wait == null ? null : refusalForWait(sessions.get(wait.session()), wait);

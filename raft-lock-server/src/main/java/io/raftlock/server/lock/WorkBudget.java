@@ -1,8 +1,10 @@
 package io.raftlock.server.lock;
 
 /**
- * Limits the work done for one log entry, counted in <i>changes</i> (grants and expiries) and in <i>steps</i> of wait-for graph searches. Each command gets a small share even if
- * earlier ones have exhausted the budget, so that a client with many claims does not keep another client's lock from passing to its next waiter.
+ * Limits the work done for one log entry, counted in <i>changes</i> (grants and expiries) and in
+ * <i>steps</i> of wait-for graph searches. Each command gets a small share even if earlier ones
+ * have exhausted the budget, so that a client with many claims does not keep another client's lock
+ * from passing to its next waiter.
  */
 final class WorkBudget {
     private static final int MIN_STEPS_PER_COMMAND = 64;

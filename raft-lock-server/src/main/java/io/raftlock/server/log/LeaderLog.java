@@ -11,14 +11,16 @@ public interface LeaderLog {
 
     /**
      * Proposes a command, to be appended in the given term or not at all. Returns at once. The
-     * verdict is delivered exactly once, on the apply thread or a thread of the Raft engine, so the callback must not block.
+     * verdict is delivered exactly once, on the apply thread or a thread of the Raft engine, so the
+     * callback must not block.
      */
     void propose(long term, Command command, Consumer<Verdict> verdict);
 
     /**
      * Asks a majority to confirm that this node is still the leader, using messages sent after this
      * call. Returns at once; the callback runs exactly once, within seconds, on an engine thread.
-     * If it receives true, no later term had a leader at the time of the call, and this node has applied everything committed by then.
+     * If it receives true, no later term had a leader at the time of the call, and this node has
+     * applied everything committed by then.
      */
     void confirmLeadership(Consumer<Boolean> callback);
 
@@ -29,7 +31,9 @@ public interface LeaderLog {
     int formatOfAll();
 
     /**
-     * Returns the newest format that no member holds back: {@link #formatOfAll}, capped at the lowest {@code hold-format} setting of any member. The leader raises the format this far automatically; going further takes the {@code finalize-upgrade} command.
+     * Returns the newest format that no member holds back: {@link #formatOfAll}, capped at the
+     * lowest {@code hold-format} setting of any member. The leader raises the format this far
+     * automatically; going further takes the {@code finalize-upgrade} command.
      */
     default int unheldFormatOfAll() {
         return formatOfAll();

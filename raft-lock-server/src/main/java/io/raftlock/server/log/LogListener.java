@@ -14,7 +14,8 @@ public interface LogListener {
     default void termBegan(long term) {}
 
     /**
-     * Called after an entry has been applied and the {@link Verdict}s on its commands have been delivered.
+     * Called after an entry has been applied and the {@link Verdict}s on its commands have been
+     * delivered.
      */
     default void applied(long index, Applied applied) {}
 

@@ -1,5 +1,6 @@
 /**
- * The replicated log as the rest of the node sees it: proposals, their results (verdicts), and leadership.
+ * The replicated log as the rest of the node sees it: proposals, their results (verdicts), and
+ * leadership.
  */
 @NullMarked
 package io.raftlock.server.log;

@@ -10,8 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * Writes log lines on a thread of its own. If the output cannot keep up, lines are dropped and counted. Logback's asynchronous appender is not used because it does not count dropped lines, and an embedded node has no
- * Logback. For use by any thread.
+ * Writes log lines on a thread of its own. If the output cannot keep up, lines are dropped and
+ * counted. Logback's asynchronous appender is not used because it does not count dropped lines, and
+ * an embedded node has no Logback. For use by any thread.
  */
 public final class LogQueue {
     /** The queue of all nodes in this process. */

@@ -10,7 +10,10 @@ import java.util.function.Supplier;
 
 /**
  * Assigns the indexes of an in-memory log so that its fencing tokens, which are derived from the
- * indexes, are above those of earlier clusters and below those of later ones. The first index is computed from the wall clock, as in a restored cluster. An in-memory log could use up indexes faster than the clock advances, and so reach the tokens of a later cluster; this class throttles the log to prevent that. Owned by the log's thread.
+ * indexes, are above those of earlier clusters and below those of later ones. The first index is
+ * computed from the wall clock, as in a restored cluster. An in-memory log could use up indexes
+ * faster than the clock advances, and so reach the tokens of a later cluster; this class throttles
+ * the log to prevent that. Owned by the log's thread.
  */
 final class ClockedIndexes implements LongUnaryOperator {
     /** The clock time that one index represents, rounded up. */
@@ -35,7 +38,8 @@ final class ClockedIndexes implements LongUnaryOperator {
     }
 
     /**
-     * Returns the index of the next entry, after waiting until a cluster that started now would issue only higher tokens than this entry can.
+     * Returns the index of the next entry, after waiting until a cluster that started now would
+     * issue only higher tokens than this entry can.
      */
     @Override
     public long applyAsLong(long lastIndex) {

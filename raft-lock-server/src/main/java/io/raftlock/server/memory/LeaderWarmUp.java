@@ -21,7 +21,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Warms up the leader's code by serving one client through a simulated failover, with a separate
- * state machine and no sockets. A follower runs none of the leader's code, and the JVM would take as long to link that code after a real election as the election itself takes. Owned by the calling thread.
+ * state machine and no sockets. A follower runs none of the leader's code, and the JVM would take
+ * as long to link that code after a real election as the election itself takes. Owned by the
+ * calling thread.
  */
 public final class LeaderWarmUp {
     private static final String ADDRESS = "warm-up:1";

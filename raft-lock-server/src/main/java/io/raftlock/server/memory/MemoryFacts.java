@@ -14,7 +14,10 @@ import io.raftlock.server.net.NodeFacts;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reports the address, status and members of an in-memory node, and refuses all {@linkplain Administration administrative} requests. */
+/**
+ * Reports the address, status and members of an in-memory node, and refuses all {@linkplain
+ * Administration administrative} requests.
+ */
 final class MemoryFacts implements NodeFacts, Administration {
     private final String address;
     private final ReplicatedLog log;

@@ -65,7 +65,10 @@ public final class MemoryLog implements ReplicatedLog {
      * @param nextIndex maps the index of the last entry to that of the next
      */
     MemoryLog(
-            Executor executor, LongSupplier nanoClock, String address, LongUnaryOperator nextIndex) {
+            Executor executor,
+            LongSupplier nanoClock,
+            String address,
+            LongUnaryOperator nextIndex) {
         this.nextIndex = nextIndex;
         this.executor = executor;
         this.nanoClock = nanoClock;
@@ -121,7 +124,8 @@ public final class MemoryLog implements ReplicatedLog {
     }
 
     /**
-     * Applies the proposals that are due. Returns the nanoseconds until the next proposal is due, or {@link Long#MAX_VALUE} if there is none.
+     * Applies the proposals that are due. Returns the nanoseconds until the next proposal is due,
+     * or {@link Long#MAX_VALUE} if there is none.
      */
     long turn(long nowNanos) {
         Proposal next = pendingProposals.peek();

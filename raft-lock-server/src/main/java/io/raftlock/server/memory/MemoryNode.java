@@ -28,7 +28,8 @@ import java.util.concurrent.TimeUnit;
  * <p>The {@link TickLoop} thread owns everything except the connections. Each method blocks until
  * its change has taken effect.
  *
- * <p>This class has no dependencies beyond those of the client library, so that it can run inside any program.
+ * <p>This class has no dependencies beyond those of the client library, so that it can run inside
+ * any program.
  */
 public final class MemoryNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryNode.class);
@@ -96,7 +97,10 @@ public final class MemoryNode implements AutoCloseable {
         run(log::lead);
     }
 
-    /** Raises future fencing tokens above every token that any cluster has issued so far. The node also does this at startup. */
+    /**
+     * Raises future fencing tokens above every token that any cluster has issued so far. The node
+     * also does this at startup.
+     */
     public void raiseTokens() {
         run(indexes::skipToClock);
     }

@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Samples the metrics on a thread of its own. Any thread may read the samples without waiting for the Raft engine.
+ * Samples the metrics on a thread of its own. Any thread may read the samples without waiting for
+ * the Raft engine.
  */
 public final class ActivityRecorder implements AutoCloseable {
     private final ScheduledExecutorService scheduler =
@@ -42,7 +43,9 @@ public final class ActivityRecorder implements AutoCloseable {
                     peers = group.peers();
                 };
         long intervalMillis = History.INTERVAL.toMillis();
-        samplingTask = scheduler.scheduleWithFixedDelay(sample, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+        samplingTask =
+                scheduler.scheduleWithFixedDelay(
+                        sample, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the activity sampled after the given wall-clock time. Pass 0 for all samples. */

@@ -46,8 +46,8 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
     }
 
     /**
-     * Returns the number of awaited members: those that cannot vote yet, because they have not joined or are
-     * catching up.
+     * Returns the number of awaited members: those that cannot vote yet, because they have not
+     * joined or are catching up.
      */
     public int awaited() {
         return members.size() - voters();

@@ -34,7 +34,10 @@ final class History {
         this.syncs = new Window(group.syncs());
     }
 
-    /** Adds a sample. The first sample has rates of zero, because its totals include the commands replayed from the log at startup. */
+    /**
+     * Adds a sample. The first sample has rates of zero, because its totals include the commands
+     * replayed from the log at startup.
+     */
     synchronized void sample(
             long timeMillis, long nowNanos, Activity.Counts counts, Totals totals) {
         Totals previousTotals = lastTotals == null ? totals : lastTotals;

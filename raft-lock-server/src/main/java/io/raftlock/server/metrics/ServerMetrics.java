@@ -98,7 +98,11 @@ public final class ServerMetrics implements AutoCloseable {
                             "kind",
                             kind.name()));
         }
-        gauge("raftlock.leading", "1 while this node is the leader", log, node -> oneIfLeading(node));
+        gauge(
+                "raftlock.leading",
+                "1 while this node is the leader",
+                log,
+                node -> oneIfLeading(node));
         gauge(
                 "raftlock.has.leader",
                 "1 while this node is the leader or follows one",
@@ -346,8 +350,8 @@ public final class ServerMetrics implements AutoCloseable {
     }
 
     /**
-     * Counts the outcomes and notices of an entry. A cancel that names no acquire counts as done, and a transaction
-     * that acquires a key counts as a grant.
+     * Counts the outcomes and notices of an entry. A cancel that names no acquire counts as done,
+     * and a transaction that acquires a key counts as a grant.
      */
     public void applied(Entry entry, Applied applied) {
         List<Outcome> outcomesToCount = new ArrayList<>(applied.outcomes());

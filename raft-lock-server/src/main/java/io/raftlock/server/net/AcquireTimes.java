@@ -49,7 +49,8 @@ final class AcquireTimes {
     }
 
     /**
-     * Returns the cluster time at which this leader first received a waiting acquire, or 0 if that time is unknown.
+     * Returns the cluster time at which this leader first received a waiting acquire, or 0 if that
+     * time is unknown.
      *
      * @param clockMillis the current cluster time
      */

@@ -13,7 +13,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The HTTP acquires that the leader watches in order to cancel them if their callers go away, indexed by session and by cancellation deadline. Guarded by the monitor of the owning {@link UncollectedAcquires}. */
+/**
+ * The HTTP acquires that the leader watches in order to cancel them if their callers go away,
+ * indexed by session and by cancellation deadline. Guarded by the monitor of the owning {@link
+ * UncollectedAcquires}.
+ */
 final class AcquireWatches {
     record AcquireId(SessionId session, long number) {
         static final Comparator<AcquireId> ORDER =
@@ -35,12 +39,15 @@ final class AcquireWatches {
         final AcquireId key;
         Visibility visibility;
 
-        /** Whether the acquire is kept for the reconnect grace period after its caller disconnects, so that a retry can resume it. */
+        /**
+         * Whether the acquire is kept for the reconnect grace period after its caller disconnects,
+         * so that a retry can resume it.
+         */
         boolean hasReconnectGrace = true;
 
         /**
-         * The connections of the HTTP gateways at which a caller is waiting for this acquire. There can be several while a retry overlaps an
-         * earlier attempt.
+         * The connections of the HTTP gateways at which a caller is waiting for this acquire. There
+         * can be several while a retry overlaps an earlier attempt.
          */
         private final List<ClientConnection> gateways = new ArrayList<>(1);
 
@@ -82,7 +89,8 @@ final class AcquireWatches {
     }
 
     /**
-     * Returns the watch for the key, creating it if absent. A new watch must then be passed to {@link #setDeadline}.
+     * Returns the watch for the key, creating it if absent. A new watch must then be passed to
+     * {@link #setDeadline}.
      */
     Watch add(AcquireId key, Visibility visibility) {
         return byKey.computeIfAbsent(key, any -> new Watch(key, visibility));

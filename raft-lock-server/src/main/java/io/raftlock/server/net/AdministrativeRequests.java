@@ -161,8 +161,7 @@ final class AdministrativeRequests {
             from.send(
                     callId,
                     permissions.denied(
-                            caller,
-                            reliesOnCredentials ? denialMessage.get() : refusal.message()));
+                            caller, reliesOnCredentials ? denialMessage.get() : refusal.message()));
         }
     }
 
@@ -250,7 +249,9 @@ final class AdministrativeRequests {
         }
 
         /**
-         * Raises the log format if all members are reachable and support the new format. The last report of an unreachable member cannot be trusted, because that member may restart with the old release.
+         * Raises the log format if all members are reachable and support the new format. The last
+         * report of an unreachable member cannot be trusted, because that member may restart with
+         * the old release.
          */
         private void raiseFormat(int newestFormat, Response cluster) {
             List<String> unreachableIds =
@@ -339,8 +340,7 @@ final class AdministrativeRequests {
 
         /** Returns whether the command can be proposed, and sends a refusal if not. */
         private boolean checkCanPropose(Command command) {
-            Response refusal =
-                    log.isLeading() ? format.objectionTo(command) : answers.notLeader();
+            Response refusal = log.isLeading() ? format.objectionTo(command) : answers.notLeader();
             if (refusal != null) {
                 answer(refusal);
             }

@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Builds and sends the responses to clients. Command outcomes are turned into responses only here. For use by any thread. */
+/**
+ * Builds and sends the responses to clients. Command outcomes are turned into responses only here.
+ * For use by any thread.
+ */
 final class Answers {
     private final NodeFacts facts;
     private final ReplicatedLog log;
@@ -53,7 +56,10 @@ final class Answers {
         return uncollectedAcquires;
     }
 
-    /** Sends the result of a proposed command. If the command was applied, the response waits for the next flush; otherwise it is sent immediately. */
+    /**
+     * Sends the result of a proposed command. If the command was applied, the response waits for
+     * the next flush; otherwise it is sent immediately.
+     */
     void answer(ClientConnection to, long callId, long number, Verdict verdict) {
         switch (verdict.kind()) {
             case DONE -> {
@@ -123,7 +129,10 @@ final class Answers {
         return new Response.KeptAlive(clockMillis, grants, endedAcquireNumbers, recallResponses);
     }
 
-    /** Returns the recalls (requests to give up a hold) for a keep-alive response: one page of the session's recalls, plus those for any holds that an HTTP caller listed in the keep-alive. */
+    /**
+     * Returns the recalls (requests to give up a hold) for a keep-alive response: one page of the
+     * session's recalls, plus those for any holds that an HTTP caller listed in the keep-alive.
+     */
     private Set<Recall> recalls(
             LockStateMachine state, Request.KeepAlive request, long clockMillis) {
         Set<Recall> recalls =
@@ -204,7 +213,8 @@ final class Answers {
 
     Response granted(long number, long token, long deadlineMillis, SpareTokens spareTokens) {
         return new Response.Granted(
-                new Response.Grant(number, token, deadlineMillis, spareTokens.first(), spareTokens.count()),
+                new Response.Grant(
+                        number, token, deadlineMillis, spareTokens.first(), spareTokens.count()),
                 clock.clusterMillis());
     }
 

@@ -57,7 +57,8 @@ final class AuditLog {
             minuteStartNanos = nowNanos;
             denialsByName.clear();
         }
-        boolean hasOwnCounter = denialsByName.containsKey(name) || denialsByName.size() < MAX_COUNTED_NAMES;
+        boolean hasOwnCounter =
+                denialsByName.containsKey(name) || denialsByName.size() < MAX_COUNTED_NAMES;
         return denialsByName.merge(hasOwnCounter ? name : OVERFLOW_KEY, 1, Integer::sum);
     }
 }

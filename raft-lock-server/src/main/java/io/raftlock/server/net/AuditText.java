@@ -27,7 +27,8 @@ final class AuditText {
     }
 
     /**
-     * Describes what a request to the {@link Administration} did, or returns empty if the request is not audited.
+     * Describes what a request to the {@link Administration} did, or returns empty if the request
+     * is not audited.
      */
     static Optional<String> of(Request request, Response response) {
         if (request instanceof Request.ChangeMembership change

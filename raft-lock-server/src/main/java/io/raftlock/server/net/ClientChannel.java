@@ -22,7 +22,10 @@ public interface ClientChannel {
     /** Writes the queued frames on the calling thread. */
     void flushNow();
 
-    /** Returns the number of responses written, excluding pushes (unsolicited messages). The count may wrap around. */
+    /**
+     * Returns the number of responses written, excluding pushes (unsolicited messages). The count
+     * may wrap around.
+     */
     int answersWritten();
 
     /**

@@ -28,7 +28,9 @@ public final class ClientConnection {
     /** The delay before closing a refused connection, so that the refusal can arrive. */
     private static final long CLOSE_DELAY_MILLIS = 1_000;
 
-    /** The time allowed for a client to replace an expired session before its connection is closed. */
+    /**
+     * The time allowed for a client to replace an expired session before its connection is closed.
+     */
     private static final long REOPEN_TIMEOUT_MILLIS = 2_000;
 
     private record Attachment(SessionId session, SessionPresence presence) {}
@@ -37,6 +39,7 @@ public final class ClientConnection {
     private final ClientChannel channel;
     private final NodeClock clock;
     private final Runnable onBusyRefusal;
+
     /** Called when the caller authenticates or attaches to a session. */
     private final Runnable onIdentified;
 
@@ -214,7 +217,10 @@ public final class ClientConnection {
         send(frame.callId(), new Response.Refused(code, message));
     }
 
-    /** Signals that all available requests have been read, so that their buffered commands are appended to the log. */
+    /**
+     * Signals that all available requests have been read, so that their buffered commands are
+     * appended to the log.
+     */
     public void allRead() {
         router.allRead();
     }

@@ -37,7 +37,10 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ClientListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListener.class);
 
-    /** The number of event loops. Reading requests is cheap, so more threads would only mean fewer requests per wake-up. */
+    /**
+     * The number of event loops. Reading requests is cheap, so more threads would only mean fewer
+     * requests per wake-up.
+     */
     private static final int IO_THREADS =
             Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
@@ -75,7 +78,9 @@ public final class ClientListener implements AutoCloseable {
         this.tls = tls;
         limit =
                 new ConnectionLimit(
-                        maxConnections, ClientHandler.CONNECTION_LOG, FileDescriptors.Use.CLIENT::admit);
+                        maxConnections,
+                        ClientHandler.CONNECTION_LOG,
+                        FileDescriptors.Use.CLIENT::admit);
         loops = Sockets.loops(IO_THREADS, "client-io");
     }
 
@@ -140,8 +145,9 @@ public final class ClientListener implements AutoCloseable {
     }
 
     /**
-     * Adopts an in-process channel that a gateway opened for one of its callers, and serves it like an accepted connection. Must be called on the
-     * channel's event loop, before the channel is active.
+     * Adopts an in-process channel that a gateway opened for one of its callers, and serves it like
+     * an accepted connection. Must be called on the channel's event loop, before the channel is
+     * active.
      *
      * @param certificateName the common name of the caller's verified certificate, or empty
      */
@@ -184,8 +190,8 @@ public final class ClientListener implements AutoCloseable {
     }
 
     /**
-     * Reserves one of the {@link #MAX_PENDING_REFUSALS} slots until the connection closes, or returns false
-     * if none is free.
+     * Reserves one of the {@link #MAX_PENDING_REFUSALS} slots until the connection closes, or
+     * returns false if none is free.
      */
     private boolean tryReserveRefusalSlot(Channel channel) {
         if (pendingRefusals.getAndUpdate(count -> Math.min(count + 1, MAX_PENDING_REFUSALS))
@@ -196,7 +202,8 @@ public final class ClientListener implements AutoCloseable {
         return true;
     }
 
-    private void addHandlers(Channel channel, ChannelHandler stallGuard, ChannelHandler requestHandler) {
+    private void addHandlers(
+            Channel channel, ChannelHandler stallGuard, ChannelHandler requestHandler) {
         ChannelPipeline pipeline = channel.pipeline();
         if (!channel.hasAttr(Origin.FORWARDED)) {
             pipeline.addLast(

@@ -60,7 +60,8 @@ final class ClientQuotas {
     }
 
     /**
-     * Counts the connection of a new session against the named client's quota. Returns null on success, or an error message if the quota would be exceeded.
+     * Counts the connection of a new session against the named client's quota. Returns null on
+     * success, or an error message if the quota would be exceeded.
      */
     synchronized @Nullable String admit(ClientConnection connection, String name) {
         String quotaError = connectionQuotaError(connection, name);
@@ -114,7 +115,8 @@ final class ClientQuotas {
     }
 
     /**
-     * Counts an in-flight request. Returns null on success, or an error message if the quota would be exceeded.
+     * Counts an in-flight request. Returns null on success, or an error message if the quota would
+     * be exceeded.
      */
     @Nullable String beginRequest(Client client) {
         int requests = client.requests.incrementAndGet();

@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 /** Tracks the newest log format that all members can read. For use by any thread. */
 final class CommonFormat {
     /**
-     * The time allowed for a new leader to learn which formats the members support. Their formats are unknown when a cluster first starts, so during this period clients are told to retry rather than to upgrade the nodes.
+     * The time allowed for a new leader to learn which formats the members support. Their formats
+     * are unknown when a cluster first starts, so during this period clients are told to retry
+     * rather than to upgrade the nodes.
      */
     private static final long DISCOVERY_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 

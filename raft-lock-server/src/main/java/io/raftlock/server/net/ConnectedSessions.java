@@ -53,7 +53,10 @@ final class ConnectedSessions implements LastHeard {
         return presences.get(session) == presence;
     }
 
-    /** Forgets a session that has ended. If the session expired, its client may be dead, so its connection is closed unless a new session is attached soon. */
+    /**
+     * Forgets a session that has ended. If the session expired, its client may be dead, so its
+     * connection is closed unless a new session is attached soon.
+     */
     void ended(SessionId session, EndReason reason) {
         SessionPresence presence = presences.remove(session);
         ClientConnection connection = presence == null ? null : presence.connection();
@@ -77,7 +80,8 @@ final class ConnectedSessions implements LastHeard {
                 ? SessionSummary.NOT_HEARD
                 : Math.max(
                         0,
-                        TimeUnit.NANOSECONDS.toMillis(clock.leaderNanos() - presence.lastHeardNanos()));
+                        TimeUnit.NANOSECONDS.toMillis(
+                                clock.leaderNanos() - presence.lastHeardNanos()));
     }
 
     /** Returns the connection that gets the session's pushes, or null. */
@@ -96,7 +100,8 @@ final class ConnectedSessions implements LastHeard {
     }
 
     /**
-     * Queues a recall (a request to give up a hold) if the session has a connection whose protocol version supports recalls.
+     * Queues a recall (a request to give up a hold) if the session has a connection whose protocol
+     * version supports recalls.
      *
      * @param flush flushes the connection, immediately or as part of a batch
      */

@@ -18,7 +18,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Defers non-blocking acquires ("tries") of cached locks. For use by any thread. <p>A client keeps holding a cached lock between uses, so only that client knows whether the lock is in use. The leader therefore recalls the lock (asks the client to give it up), and proposes the try once the client has responded or a timeout has elapsed. */
+/**
+ * Defers non-blocking acquires ("tries") of cached locks. For use by any thread.
+ *
+ * <p>A client keeps holding a cached lock between uses, so only that client knows whether the lock
+ * is in use. The leader therefore recalls the lock (asks the client to give it up), and proposes
+ * the try once the client has responded or a timeout has elapsed.
+ */
 final class DeferredTries {
     static final long MAX_WAIT_MILLIS = 1_000;
 

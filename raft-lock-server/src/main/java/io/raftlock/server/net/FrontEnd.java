@@ -153,7 +153,8 @@ public final class FrontEnd {
     }
 
     /**
-     * Cancels the acquires that HTTP callers have abandoned. Called periodically on the tick thread.
+     * Cancels the acquires that HTTP callers have abandoned. Called periodically on the tick
+     * thread.
      *
      * @return whether more cancellations are due
      */

@@ -19,10 +19,11 @@ public interface HistorySource {
                                     "the history is switched off on the leader: set"
                                             + " history.size-mib above 0 on all nodes"));
 
-    /** Queries the history. The returned future never completes exceptionally.
- *
+    /**
+     * Queries the history. The returned future never completes exceptionally.
+     *
      * @param isVisible tests whether the caller may inspect the named lock
-      */
+     */
     CompletableFuture<Response> ask(Request request, Predicate<String> isVisible);
 
     /** Counts a failed non-blocking acquire that was answered without a log entry. */

@@ -73,7 +73,11 @@ final class Inspections {
         history = source;
     }
 
-    /** Serves a query about past holds. A follower serves such queries only to fill gaps in the leader's history. It must be in contact with the leader, so that its copy of the users' rights is recent. */
+    /**
+     * Serves a query about past holds. A follower serves such queries only to fill gaps in the
+     * leader's history. It must be in contact with the leader, so that its copy of the users'
+     * rights is recent.
+     */
     void history(ClientConnection from, RequestFrame frame) {
         Request request = frame.request();
         Consumer<Boolean> serve =

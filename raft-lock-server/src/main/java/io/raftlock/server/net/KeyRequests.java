@@ -47,9 +47,9 @@ final class KeyRequests {
     }
 
     /**
-     * Serves a transaction whose sender guarantees that no earlier attempt has taken effect. If the transaction would change
-     * nothing, as when it tries to acquire a held key, it is answered from a linearizable read.
-     * Otherwise it goes through the log.
+     * Serves a transaction whose sender guarantees that no earlier attempt has taken effect. If the
+     * transaction would change nothing, as when it tries to acquire a held key, it is answered from
+     * a linearizable read. Otherwise it goes through the log.
      */
     void firstAttempt(ClientConnection from, long callId, Request.Transact request) {
         redlock.observe(request, clock.nanos());
@@ -65,7 +65,10 @@ final class KeyRequests {
         }
     }
 
-    /** Returns the response if the transaction is still read-only; otherwise schedules its proposal and returns null. */
+    /**
+     * Returns the response if the transaction is still read-only; otherwise schedules its proposal
+     * and returns null.
+     */
     private @Nullable Response answerOrPropose(
             ClientConnection from, long callId, Request.Transact request, LockStateMachine state) {
         KeyResult result = resultIfReadOnly(state, request);

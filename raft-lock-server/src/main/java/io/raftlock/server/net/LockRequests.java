@@ -53,8 +53,8 @@ final class LockRequests {
     private volatile boolean areKeyLimitsSet;
 
     /**
-     * Whether any lock may be cached, that is, kept by a client between uses. If not, non-blocking acquires ("tries") bypass {@link
-     * DeferredTries}, which saves a read of the state.
+     * Whether any lock may be cached, that is, kept by a client between uses. If not, non-blocking
+     * acquires ("tries") bypass {@link DeferredTries}, which saves a read of the state.
      */
     private volatile boolean mayHaveCachedLocks = true;
 
@@ -100,7 +100,10 @@ final class LockRequests {
                         });
     }
 
-    /** Handles a client's report that it cannot give up a cached lock yet because the lock is in use. */
+    /**
+     * Handles a client's report that it cannot give up a cached lock yet because the lock is in
+     * use.
+     */
     void inUse(Request.InUse request) {
         deferredTries.inUse(request.session(), request.name());
     }
@@ -177,7 +180,9 @@ final class LockRequests {
         boolean isOverHttp = HttpNumbers.isAcquire(acquire.number(), acquire.lock());
         if (isOverHttp) {
             Optional<Response> retryResponse =
-                    log.read(state -> uncollectedAcquires.answerRetry(from, state, acquire, answers));
+                    log.read(
+                            state ->
+                                    uncollectedAcquires.answerRetry(from, state, acquire, answers));
             if (retryResponse.isPresent()) {
                 from.send(callId, retryResponse.get());
                 return;
@@ -325,7 +330,11 @@ final class LockRequests {
                         : Answers.refused(refused.why()));
     }
 
-    /** Reads a cached hold's spare tokens, the fencing tokens with which its client reacquires the lock locally. They are assigned at the end of the log entry, too late to be part of the command's outcome. */
+    /**
+     * Reads a cached hold's spare tokens, the fencing tokens with which its client reacquires the
+     * lock locally. They are assigned at the end of the log entry, too late to be part of the
+     * command's outcome.
+     */
     private SpareTokens spareTokens(Function<LockStateMachine, Optional<SpareTokens>> reader) {
         SpareTokens spareTokens = log.read(reader).orElse(SpareTokens.NONE);
         if (!spareTokens.isEmpty()) {

@@ -11,9 +11,10 @@ import io.raftlock.server.session.SessionTicker;
 import java.util.concurrent.Executor;
 
 /**
- * Connects the replicated log to the {@link FrontEnd}, which serves clients, and to the {@link SessionTicker}, which expires sessions. This class has no thread, socket
- * or clock of its own, so real, in-memory and simulated nodes all run it. The apply thread delivers
- * log events, and the tick thread calls {@link #turn}.
+ * Connects the replicated log to the {@link FrontEnd}, which serves clients, and to the {@link
+ * SessionTicker}, which expires sessions. This class has no thread, socket or clock of its own, so
+ * real, in-memory and simulated nodes all run it. The apply thread delivers log events, and the
+ * tick thread calls {@link #turn}.
  */
 public final class LockService implements LogListener {
     private final NodeClock clock;
@@ -65,8 +66,8 @@ public final class LockService implements LogListener {
     }
 
     /**
-     * Runs one turn of the tick thread's loop, doing the timed work that is due. Returns the delay until the next call, in
-     * nanoseconds.
+     * Runs one turn of the tick thread's loop, doing the timed work that is due. Returns the delay
+     * until the next call, in nanoseconds.
      */
     public long turn(long nowNanos) {
         long waitNanos = ticker.turn(nowNanos);

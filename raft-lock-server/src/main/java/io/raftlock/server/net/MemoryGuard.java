@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Enforces the memory limit of the replicated state by refusing commands that would grow a full state. The leader
- * decides before proposing, so the limit is not part of the replicated state. For use by any
- * thread.
+ * Enforces the memory limit of the replicated state by refusing commands that would grow a full
+ * state. The leader decides before proposing, so the limit is not part of the replicated state. For
+ * use by any thread.
  */
 final class MemoryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryGuard.class);
@@ -61,8 +61,9 @@ final class MemoryGuard {
     }
 
     /**
-     * Passes the command to {@link ReplicatedLog#offer} if there is room for it. Otherwise the callback may run immediately, on the calling thread. A command
-     * with a request number is refused through the log, as {@link Refusals} explains.
+     * Passes the command to {@link ReplicatedLog#offer} if there is room for it. Otherwise the
+     * callback may run immediately, on the calling thread. A command with a request number is
+     * refused through the log, as {@link Refusals} explains.
      */
     void offer(Command command, Consumer<Verdict> callback) {
         long bytes = maxBytesAdded(command);
@@ -79,7 +80,10 @@ final class MemoryGuard {
 
     private enum Decision {
         ADMIT,
-        /** The client must retry, because whether there is room depends on the commands still in flight. */
+        /**
+         * The client must retry, because whether there is room depends on the commands still in
+         * flight.
+         */
         RETRY_LATER,
         REFUSE
     }
@@ -113,7 +117,8 @@ final class MemoryGuard {
         if (request != null) {
             log.offer(Refusals.inPlaceOf(request), callback);
         } else {
-            // An OpenSession can be refused directly: if another attempt does open the session, that session expires without any locks.
+            // An OpenSession can be refused directly: if another attempt does open the session,
+            // that session expires without any locks.
             callback.accept(
                     new Verdict.Done(
                             new Outcome.Refused(ErrorCode.LIMIT_REACHED, RefusalText.MEMORY_FULL)));

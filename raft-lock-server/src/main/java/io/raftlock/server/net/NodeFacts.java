@@ -27,7 +27,9 @@ public interface NodeFacts {
     /** Describes this node and its state. Responds asynchronously, on another thread. */
     void status(Consumer<Response> answer);
 
-    /** Lists the cluster members recorded in the log. Responds asynchronously, on another thread. */
+    /**
+     * Lists the cluster members recorded in the log. Responds asynchronously, on another thread.
+     */
     void members(Consumer<Response> answer);
 
     /** Returns the limits on Redis keys that this node sets while it is the leader. */
@@ -46,7 +48,10 @@ public interface NodeFacts {
                 ErrorCode.UNSUPPORTED_VERSION, "a simulated node has no version or start time");
     }
 
-    /** Describes how the node is exposed by a lack of TLS or authentication, or returns an empty string if it is not exposed. */
+    /**
+     * Describes how the node is exposed by a lack of TLS or authentication, or returns an empty
+     * string if it is not exposed.
+     */
     default String exposure() {
         return "";
     }

@@ -11,7 +11,10 @@ import io.raftlock.protocol.ResponseFrame;
  * unknown response kind or error code.
  */
 final class OlderVersions {
-    /** The first protocol version that needs no translation. Response kinds added since then are sent only in reply to new request kinds. */
+    /**
+     * The first protocol version that needs no translation. Response kinds added since then are
+     * sent only in reply to new request kinds.
+     */
     private static final int FIRST_UNTRANSLATED_VERSION = 3;
 
     private OlderVersions() {}

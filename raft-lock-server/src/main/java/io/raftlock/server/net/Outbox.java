@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The outgoing frames of one connection. Any thread may add frames. They are written in one buffer,
- * so that many responses cost one system call. {@link #flush} leaves the write to the event loop; {@link #flushNow} writes on the calling thread, which avoids waking the loop.
+ * so that many responses cost one system call. {@link #flush} leaves the write to the event loop;
+ * {@link #flushNow} writes on the calling thread, which avoids waking the loop.
  */
 final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);

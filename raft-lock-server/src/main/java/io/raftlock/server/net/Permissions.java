@@ -17,7 +17,8 @@ import java.util.List;
  */
 final class Permissions {
     /** The user that represents a caller who has presented the {@code admin-secret}. */
-    static final User ADMIN_SECRET_USER = new User(-1, "admin-secret", "", List.of(Right.ADMINISTER_ALL));
+    static final User ADMIN_SECRET_USER =
+            new User(-1, "admin-secret", "", List.of(Right.ADMINISTER_ALL));
 
     private final ReplicatedLog log;
     private final AuditLog audit = new AuditLog();

@@ -16,7 +16,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * Warns about Redlock clients that treat the nodes as independent servers. Such a client sends the
- * same key and value to each node, and never gets a majority. Each node's Redis port opens its own session for a client host, so the mistake shows up as the same acquire attempt in two sessions of one host. For use by any thread.
+ * same key and value to each node, and never gets a majority. Each node's Redis port opens its own
+ * session for a client host, so the mistake shows up as the same acquire attempt in two sessions of
+ * one host. For use by any thread.
  */
 final class RedlockWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RedlockWatch.class);
@@ -33,7 +35,8 @@ final class RedlockWatch {
     private record AcquireAttempt(int hash, SessionId session, long atNanos) {}
 
     private final ReplicatedLog log;
-    private final AtomicReferenceArray<AcquireAttempt> recentAttempts = new AtomicReferenceArray<>(SLOTS);
+    private final AtomicReferenceArray<AcquireAttempt> recentAttempts =
+            new AtomicReferenceArray<>(SLOTS);
     private final AtomicReference<AcquireAttempt> lastReportedAttempt = new AtomicReference<>();
 
     RedlockWatch(ReplicatedLog log) {
@@ -54,7 +57,8 @@ final class RedlockWatch {
     }
 
     private void warnIfDuplicate(LockName name, AcquireAttempt current) {
-        AcquireAttempt earlier = recentAttempts.getAndSet(Math.floorMod(current.hash(), SLOTS), current);
+        AcquireAttempt earlier =
+                recentAttempts.getAndSet(Math.floorMod(current.hash(), SLOTS), current);
         AcquireAttempt lastReported = lastReportedAttempt.get();
         if (earlier == null
                 || earlier.hash() != current.hash()
@@ -65,7 +69,8 @@ final class RedlockWatch {
             return;
         }
         String host = hostOf(current);
-        if (host.equals(hostOf(earlier)) && lastReportedAttempt.compareAndSet(lastReported, current)) {
+        if (host.equals(hostOf(earlier))
+                && lastReportedAttempt.compareAndSet(lastReported, current)) {
             LOG.warn(
                     "Redis port: {} sent the key \"{}\" with one value through several nodes. If that is Redlock, it will never get the lock, because the nodes are one store: give it a single client that uses the nodes as Sentinels (see docs/redis.md)",
                     OneLine.of(host),

@@ -7,7 +7,14 @@ import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.log.Verdict;
 
-/** Makes the leader's refusal of a request final by recording it in the log. <p>A refusal promises that the request has no effect, but another attempt with the same request number may be in the log or still on the network. The leader therefore replaces the request with a no-op: a cancel that has the same number and names no acquire. Whichever command with that number is applied first decides the outcome of all attempts. */
+/**
+ * Makes the leader's refusal of a request final by recording it in the log.
+ *
+ * <p>A refusal promises that the request has no effect, but another attempt with the same request
+ * number may be in the log or still on the network. The leader therefore replaces the request with
+ * a no-op: a cancel that has the same number and names no acquire. Whichever command with that
+ * number is applied first decides the outcome of all attempts.
+ */
 final class Refusals {
     private static final long NO_ACQUIRE = 0;
 

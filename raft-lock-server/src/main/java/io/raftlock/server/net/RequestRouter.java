@@ -106,7 +106,9 @@ public final class RequestRouter {
         log.appendOffered();
     }
 
-    /** Returns whether this node still tracks the session through the given {@link SessionPresence}. */
+    /**
+     * Returns whether this node still tracks the session through the given {@link SessionPresence}.
+     */
     boolean isOpen(SessionId session, SessionPresence presence) {
         return sessions.isOpen(session, presence);
     }
@@ -179,7 +181,9 @@ public final class RequestRouter {
                     onLeader(
                             from,
                             callId,
-                            () -> sessionCalls.openSession(from, callId, (Request.OpenSession) request));
+                            () ->
+                                    sessionCalls.openSession(
+                                            from, callId, (Request.OpenSession) request));
             case ATTACH ->
                     onLeader(
                             from,
@@ -189,7 +193,9 @@ public final class RequestRouter {
                     onLeader(
                             from,
                             callId,
-                            () -> sessionCalls.closeSession(from, callId, (Request.CloseSession) request));
+                            () ->
+                                    sessionCalls.closeSession(
+                                            from, callId, (Request.CloseSession) request));
             case GIVE_UP_SESSION -> {
                 Request.CloseSession close = ((Request.GiveUpSession) request).close();
                 onLeader(from, callId, () -> sessionCalls.giveUpSession(from, callId, close));
@@ -312,20 +318,23 @@ public final class RequestRouter {
     }
 
     private void routeNumbered(ClientConnection from, long callId, Request.Numbered request) {
-        if (checkLeader(from, callId) && sessionCalls.checkAttached(from, callId, request.session())) {
+        if (checkLeader(from, callId)
+                && sessionCalls.checkAttached(from, callId, request.session())) {
             locks.handle(from, callId, request);
         }
     }
 
     private void routeInUse(ClientConnection from, long callId, Request.InUse request) {
-        if (checkLeader(from, callId) && sessionCalls.checkAttached(from, callId, request.session())) {
+        if (checkLeader(from, callId)
+                && sessionCalls.checkAttached(from, callId, request.session())) {
             locks.inUse(request);
             from.send(callId, new Response.Done());
         }
     }
 
     private void routeCallerLeft(ClientConnection from, long callId, Request.CallerLeft request) {
-        if (checkLeader(from, callId) && sessionCalls.checkAttached(from, callId, request.session())) {
+        if (checkLeader(from, callId)
+                && sessionCalls.checkAttached(from, callId, request.session())) {
             answers.uncollectedAcquires().callerLeft(from, request);
             from.send(callId, new Response.Done());
         }

@@ -114,7 +114,8 @@ final class SessionCalls {
             // Only an open session has a last command.
             confirmAttach(from, callId, request.session());
         } else {
-            // A newer leader may know the session. Use a keep-alive to confirm leadership before reporting the session as expired.
+            // A newer leader may know the session. Use a keep-alive to confirm leadership before
+            // reporting the session as expired.
             keepAlives.ask(
                     request.session(),
                     reply(from, callId, request.session(), () -> attach(from, callId, request)));
@@ -133,8 +134,9 @@ final class SessionCalls {
     }
 
     /**
-     * Attaches the connection to the session. Returns false if this node has stepped down in the meantime. Stepping down clears the connected sessions, so traffic on this connection would not renew the
-     * session.
+     * Attaches the connection to the session. Returns false if this node has stepped down in the
+     * meantime. Stepping down clears the connected sessions, so traffic on this connection would
+     * not renew the session.
      */
     private boolean attach(ClientConnection from, SessionId session) {
         SessionPresence line = sessions.attach(session, from);

@@ -30,7 +30,13 @@ final class SessionPresence {
         }
     }
 
-    /** Records that the session sent a message on {@code from}. Called on that connection's event loop. <p>If the session has no connection, {@code from} becomes its connection again. This happens when a delayed attach has replaced {@code from} with a connection that then closed. */
+    /**
+     * Records that the session sent a message on {@code from}. Called on that connection's event
+     * loop.
+     *
+     * <p>If the session has no connection, {@code from} becomes its connection again. This happens
+     * when a delayed attach has replaced {@code from} with a connection that then closed.
+     */
     void messageReceived(ClientConnection from, long leaderNanos) {
         lastHeardNanos = leaderNanos;
         if (connection == null) {

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Fills one page of stored entries: latches, resized semaphores and reservations (holds without a session). The entries are sorted by name, which lets the scan visit only the prefixes that the user may inspect. The cursor therefore never reveals a name that is hidden from the user.
+ * Fills one page of stored entries: latches, resized semaphores and reservations (holds without a
+ * session). The entries are sorted by name, which lets the scan visit only the prefixes that the
+ * user may inspect. The cursor therefore never reveals a name that is hidden from the user.
  */
 final class StoredScan {
     private final Page<StoredSummary> page;

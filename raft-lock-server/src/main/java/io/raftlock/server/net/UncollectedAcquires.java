@@ -36,12 +36,24 @@ import java.util.function.LongSupplier;
 /**
  * Tracks HTTP acquires that are still waiting, or whose grant is uncollected. A grant is
  * <i>collected</i> when a gateway records in the log that it is passing the grant to a caller. The
- * leader cancels an acquire that no gateway polls within the {@linkplain #RECONNECT_GRACE_NANOS reconnect
- * grace period}.
+ * leader cancels an acquire that no gateway polls within the {@linkplain #RECONNECT_GRACE_NANOS
+ * reconnect grace period}.
  *
- * <p>For use by any thread. Lock order: start a read of the state before taking this object's monitor, never the reverse.
+ * <p>For use by any thread. Lock order: start a read of the state before taking this object's
+ * monitor, never the reverse.
  *
- * <p>A collected grant must never be cancelled. The commands that collect and cancel share one request number, the acquire's {@linkplain HttpNumbers#spare spare number}, so only the first of them in the log takes effect. <p>After many later requests in the session, the state no longer remembers whether the spare number was used. The leader then follows three rules instead: <ul><li>It cancels only an acquire that it saw waiting and never reported as granted. <li>From then on, it hides any grant of that acquire from keep-alives. <li>It proposes the cancel only in its own term. </ul>
+ * <p>A collected grant must never be cancelled. The commands that collect and cancel share one
+ * request number, the acquire's {@linkplain HttpNumbers#spare spare number}, so only the first of
+ * them in the log takes effect.
+ *
+ * <p>After many later requests in the session, the state no longer remembers whether the spare
+ * number was used. The leader then follows three rules instead:
+ *
+ * <ul>
+ *   <li>It cancels only an acquire that it saw waiting and never reported as granted.
+ *   <li>From then on, it hides any grant of that acquire from keep-alives.
+ *   <li>It proposes the cancel only in its own term.
+ * </ul>
  *
  * <p>When an uncollected grant is cancelled, the session's other acquires of that lock lose their
  * reconnect grace period. Otherwise a caller that keeps disconnecting and sending new acquires
@@ -178,7 +190,8 @@ final class UncollectedAcquires {
                 : recordPoll(from, new AcquireId(session, number), claim);
     }
 
-    private synchronized ClaimState recordPoll(ClientConnection from, AcquireId key, ClaimState claim) {
+    private synchronized ClaimState recordPoll(
+            ClientConnection from, AcquireId key, ClaimState claim) {
         Watch watch = watches.find(key);
         if (watch == null || claim instanceof ClaimState.Gone) {
             return claim;
@@ -220,7 +233,8 @@ final class UncollectedAcquires {
     }
 
     /**
-     * Cancels the acquires whose deadline has passed. If a cancel does not take effect, the acquire is checked again after another reconnect grace period.
+     * Cancels the acquires whose deadline has passed. If a cancel does not take effect, the acquire
+     * is checked again after another reconnect grace period.
      *
      * @param onCancelled called on the apply thread for each cancel that was applied
      */
@@ -297,7 +311,8 @@ final class UncollectedAcquires {
      * Returns the request that cancels the acquire, or null if it has ended or may have been
      * collected.
      */
-    private static Request.@Nullable CancelAcquire cancelRequestFor(LockStateMachine state, Watch watch) {
+    private static Request.@Nullable CancelAcquire cancelRequestFor(
+            LockStateMachine state, Watch watch) {
         SessionRequests requests = state.requests();
         AcquireId key = watch.key;
         if (requests.claim(key.session(), key.number()).isEmpty()) {

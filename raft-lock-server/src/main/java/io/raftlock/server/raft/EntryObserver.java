@@ -7,8 +7,8 @@ import java.util.ServiceLoader;
 
 /**
  * Observes every entry that this node applies, for an audit of who held which lock when, or for
- * tests that compare what clients saw with the log. Unlike the built-in lock history, an observer sees every hold and
- * drops no events.
+ * tests that compare what clients saw with the log. Unlike the built-in lock history, an observer
+ * sees every hold and drops no events.
  *
  * <p>Observers are found on the class path by {@link ServiceLoader}; the server ships with none.
  */

@@ -34,7 +34,12 @@ public final class Failures {
         }
     }
 
-    /** Reports a failure after a short delay that allows for a leadership handover. Meant for failures that the Raft engine detects itself: the engine stops responding and, if this node is the leader, asks another member to take over. The delay lets that request be sent, which saves the cluster an election timeout. */
+    /**
+     * Reports a failure after a short delay that allows for a leadership handover. Meant for
+     * failures that the Raft engine detects itself: the engine stops responding and, if this node
+     * is the leader, asks another member to take over. The delay lets that request be sent, which
+     * saves the cluster an election timeout.
+     */
     public void reportAfterHandover(String what, Throwable cause) {
         note(what, cause);
         Thread thread =
@@ -59,7 +64,7 @@ public final class Failures {
         return earlierFailure == null ? newFailure : earlierFailure;
     }
 
-/** Whether any failure has been recorded. */
+    /** Whether any failure has been recorded. */
     public boolean haveOccurred() {
         return firstFailure.get() != null;
     }
@@ -74,7 +79,10 @@ public final class Failures {
         return failure != null && isReported.compareAndSet(false, true) ? failure : null;
     }
 
-    /** Marks startup as failed, and returns the recorded failure, or null if there is none. The fatal handler is never called after this. */
+    /**
+     * Marks startup as failed, and returns the recorded failure, or null if there is none. The
+     * fatal handler is never called after this.
+     */
     public @Nullable Failure startFailed() {
         isReported.set(true);
         return firstFailure.get();

@@ -14,7 +14,7 @@ public record Member(String id, String raftHost, int raftPort, String clientAddr
         return raftHost + ":" + raftPort;
     }
 
-/** Returns this member's Raft address as a JRaft peer id. */
+    /** Returns this member's Raft address as a JRaft peer id. */
     public PeerId peer() {
         return new PeerId(raftHost, raftPort);
     }

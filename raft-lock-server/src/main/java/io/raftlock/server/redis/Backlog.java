@@ -56,7 +56,10 @@ final class Backlog {
             return null;
         }
 
-        /** Releases a command's share of the backlog. A size of 0 stands for a command that was never counted. */
+        /**
+         * Releases a command's share of the backlog. A size of 0 stands for a command that was
+         * never counted.
+         */
         void remove(int size) {
             commands -= size == 0 ? 0 : 1;
             bytes -= size;

@@ -106,7 +106,10 @@ final class Commands {
         return hasQuit;
     }
 
-    /** Stops any {@code RAFTLOCK.ACQUIRE} that is waiting for its lock, and prevents later ones from waiting. Called when the connection will receive no more commands. */
+    /**
+     * Stops any {@code RAFTLOCK.ACQUIRE} that is waiting for its lock, and prevents later ones from
+     * waiting. Called when the connection will receive no more commands.
+     */
     void abandonWaits() {
         isInputClosed = true;
         if (latestAcquire != null) {

@@ -1,7 +1,8 @@
 package io.raftlock.server.redis;
 
 /**
- * Signals that the connection must be closed without a reply, which makes clients try the next node in their list of Redis Sentinels.
+ * Signals that the connection must be closed without a reply, which makes clients try the next node
+ * in their list of Redis Sentinels.
  */
 final class HangUp extends RuntimeException {
     private static final long serialVersionUID = 1;

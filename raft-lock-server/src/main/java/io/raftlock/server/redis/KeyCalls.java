@@ -16,7 +16,8 @@ import java.util.function.IntPredicate;
 
 /**
  * Evaluates a key command, from a client or a script, under the key states that one {@link Branch}
- * assumes. The result is the value that a Lua script would receive, so integers are doubles and a nil reply is false.
+ * assumes. The result is the value that a Lua script would receive, so integers are doubles and a
+ * nil reply is false.
  */
 final class KeyCalls {
     private static final Set<String> COMMANDS =
@@ -142,7 +143,10 @@ final class KeyCalls {
         return ok();
     }
 
-    /** Refuses a write unless the branch has found the key free, or has matched its value or version. Always returns true, so that it can serve as the condition of a SET. */
+    /**
+     * Refuses a write unless the branch has found the key free, or has matched its value or
+     * version. Always returns true, so that it can serve as the condition of a SET.
+     */
     private boolean requireKnownHolder(int key) {
         if (!branch.knowsHolder(key)) {
             throw unconditionalSet();

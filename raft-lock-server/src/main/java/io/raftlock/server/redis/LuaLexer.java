@@ -167,7 +167,10 @@ final class LuaLexer {
         return (char) code;
     }
 
-    /** Returns the number of equals signs in the long bracket, such as {@code [==[}, that opens at the current position, or -1 if none opens here. */
+    /**
+     * Returns the number of equals signs in the long bracket, such as {@code [==[}, that opens at
+     * the current position, or -1 if none opens here.
+     */
     private int bracketLevel() {
         int level = 0;
         while (peek(0) == '[' && peek(level + 1) == '=') {

@@ -80,7 +80,10 @@ final class LuaLibrary {
         return arguments.get(0);
     }
 
-    /** Returns the value as the text of a status or error reply, which must be a single non-empty line without a NUL or a leading hyphen. */
+    /**
+     * Returns the value as the text of a status or error reply, which must be a single non-empty
+     * line without a NUL or a leading hyphen.
+     */
     static String line(Object value) {
         if (value instanceof String text && text.matches("[^-\0\r\n][^\0\r\n]*")) {
             return text;

@@ -199,7 +199,11 @@ final class LuaParser {
         while (peek().kind() == Kind.SYMBOL
                 && BINARY_PRECEDENCE.getOrDefault(peek().text(), 0) > precedence) {
             String operator = take().text();
-            left = new Lua.Binary(operator, left, expression(BINARY_PRECEDENCE.getOrDefault(operator, 0)));
+            left =
+                    new Lua.Binary(
+                            operator,
+                            left,
+                            expression(BINARY_PRECEDENCE.getOrDefault(operator, 0)));
         }
         depth--;
         return left;

@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 
 /**
  * The values of a script: {@link #NIL}, a {@link Boolean}, a {@link Double}, a {@link String}, or
- * one of the types here. A script is analysed before the state of its keys is known, so the records here are symbolic values: placeholders that refer to a key by its index in the {@link Plan}.
+ * one of the types here. A script is analysed before the state of its keys is known, so the records
+ * here are symbolic values: placeholders that refer to a key by its index in the {@link Plan}.
  */
 final class LuaValues {
     static final Object NIL = Nil.NIL;
@@ -76,7 +77,9 @@ final class LuaValues {
         }
     }
 
-    /** The result of GET before the script changes the key: its value, or false if it is missing. */
+    /**
+     * The result of GET before the script changes the key: its value, or false if it is missing.
+     */
     record StoredValue(int key) {}
 
     /** The first bytes of a key's value before the script changes the key. */

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A tree-walking interpreter that follows one execution path through a script, with given KEYS and ARGV. It changes no keys: the {@link
- * Branch} records what the script would do.
+ * A tree-walking interpreter that follows one execution path through a script, with given KEYS and
+ * ARGV. It changes no keys: the {@link Branch} records what the script would do.
  */
 final class LuaWalk {
     private static final int MAX_DEPTH = 120;
@@ -70,7 +70,10 @@ final class LuaWalk {
         return result == null ? NIL : result;
     }
 
-    /** Runs a statement, and returns the value of a {@code return}, {@link #BREAK} for a {@code break}, or null if execution continues with the next statement. */
+    /**
+     * Runs a statement, and returns the value of a {@code return}, {@link #BREAK} for a {@code
+     * break}, or null if execution continues with the next statement.
+     */
     private @Nullable Object run(Statement statement) {
         descend();
         Object result = null;

@@ -38,7 +38,8 @@ final class Multi {
 
     /**
      * The number of failed or unfinished WATCH commands, any of which aborts EXEC. Some clients
-     * ignore the reply to WATCH, and their transaction must not delete a key without the check that they asked for.
+     * ignore the reply to WATCH, and their transaction must not delete a key without the check that
+     * they asked for.
      */
     private int failedWatches;
 
@@ -54,7 +55,10 @@ final class Multi {
         return queuedCommands != null;
     }
 
-    /** Begins a WATCH, and returns the lock names whose versions must be read. Until {@link #completeWatch} is called, the WATCH counts as failed. */
+    /**
+     * Begins a WATCH, and returns the lock names whose versions must be read. Until {@link
+     * #completeWatch} is called, the WATCH counts as failed.
+     */
     List<LockName> beginWatch(List<String> words, KeyNames names) {
         failedWatches++;
         Words.requireCount(words, 2, Integer.MAX_VALUE);
@@ -118,7 +122,11 @@ final class Multi {
         return QUEUED;
     }
 
-    /** Returns the function that builds the reply to a refused EXEC. Without watched keys, the reply is normally a list with one error per command, because phpredis hangs on a single error. With watched keys it is a single error, because clients then treat any list as success. */
+    /**
+     * Returns the function that builds the reply to a refused EXEC. Without watched keys, the reply
+     * is normally a list with one error per command, because phpredis hangs on a single error. With
+     * watched keys it is a single error, because clients then treat any list as success.
+     */
     Function<Refusal, Reply> refusalReply() {
         if (queuedCommands == null
                 || queuedCommands.isEmpty()
@@ -144,7 +152,8 @@ final class Multi {
             if (isAborted()) {
                 throw new Refusal("EXECABORT Transaction discarded because of previous errors.");
             }
-            List<Function<Branch, Object>> evaluators = commands.stream().map(this::evaluator).toList();
+            List<Function<Branch, Object>> evaluators =
+                    commands.stream().map(this::evaluator).toList();
             return new Plan(
                     names,
                     branch ->

@@ -15,9 +15,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the open connections, to notify subscribers of a new Sentinel {@link Master} and to disconnect all clients
- * if the node has no leader. Clients and load balancers look for another node only after a
- * disconnect.
+ * Tracks the open connections, to notify subscribers of a new Sentinel {@link Master} and to
+ * disconnect all clients if the node has no leader. Clients and load balancers look for another
+ * node only after a disconnect.
  */
 final class OpenConnections {
     /**
@@ -50,7 +50,8 @@ final class OpenConnections {
     /**
      * Creates an empty registry.
      *
-     * @param maxProtectedSubscribers the maximum number of subscribers that are protected from eviction at the connection limit. There is a maximum because anyone can subscribe
+     * @param maxProtectedSubscribers the maximum number of subscribers that are protected from
+     *     eviction at the connection limit. There is a maximum because anyone can subscribe
      */
     OpenConnections(
             GatewayNode node,

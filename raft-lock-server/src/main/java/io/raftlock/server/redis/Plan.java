@@ -63,7 +63,8 @@ final class Plan {
             }
         }
         List<Step> steps = new ArrayList<>();
-        changes.forEach((change, guards) -> guards.forEach(guard -> steps.add(new Step(guard, change))));
+        changes.forEach(
+                (change, guards) -> guards.forEach(guard -> steps.add(new Step(guard, change))));
         if (steps.size() > KeyTransaction.MAX_STEPS) {
             throw new UnsupportedScript("has too many conditions");
         }
@@ -118,8 +119,10 @@ final class Plan {
             }
             context.spendSteps(table.length());
             List<ReplyBuilder> builders = new ArrayList<>();
-            table.elements().forEach(element -> builders.add(replyBuilder(branch, element, depth + 1)));
-            return result -> new Reply.Array(builders.stream().map(each -> each.apply(result)).toList());
+            table.elements()
+                    .forEach(element -> builders.add(replyBuilder(branch, element, depth + 1)));
+            return result ->
+                    new Reply.Array(builders.stream().map(each -> each.apply(result)).toList());
         }
         Reply constant = constant(value);
         return result -> constant;

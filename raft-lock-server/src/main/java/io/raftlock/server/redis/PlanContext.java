@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The state shared by all branches of a {@link Plan}: the keys, the tests on those keys, and the remaining budget of evaluation steps.
+ * The state shared by all branches of a {@link Plan}: the keys, the tests on those keys, and the
+ * remaining budget of evaluation steps.
  */
 final class PlanContext {
     static final int MAX_STEPS = 100_000;
@@ -80,8 +81,7 @@ final class PlanContext {
             if (other.key() != test.key()) {
                 continue;
             }
-            if (isSet(assumptions.ifTrue(), i)
-                    && (implies(other, test) || excludes(other, test))) {
+            if (isSet(assumptions.ifTrue(), i) && (implies(other, test) || excludes(other, test))) {
                 return implies(other, test);
             }
             if (isSet(assumptions.ifFalse(), i) && implies(test, other)) {

@@ -25,10 +25,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One {@code RAFTLOCK.ACQUIRE key value ttl wait} command. The command first tries to create the key without waiting, which also validates the expiry. If the lock is held, the command joins the lock's queue, using the session that this node keeps for the caller. Once granted, the hold is converted into a Redis key.
+ * One {@code RAFTLOCK.ACQUIRE key value ttl wait} command. The command first tries to create the
+ * key without waiting, which also validates the expiry. If the lock is held, the command joins the
+ * lock's queue, using the session that this node keeps for the caller. Once granted, the hold is
+ * converted into a Redis key.
  */
 final class QueuedAcquire {
     private static final long MAX_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
+
     /** Requires that a transaction's first test, whether the key exists, is false. */
     private static final Guard IF_FREE = new Guard(0, 1);
 

@@ -17,7 +17,8 @@ record RedisCaller(String host, @Nullable Login login) implements GatewayCaller 
     }
 
     /**
-     * Returns an empty string. Client certificates are ignored, because a follower could not forward them.
+     * Returns an empty string. Client certificates are ignored, because a follower could not
+     * forward them.
      */
     @Override
     public String certificateName() {

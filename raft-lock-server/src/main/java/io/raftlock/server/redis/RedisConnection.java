@@ -42,14 +42,21 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     /** The time slice after which the thread yields to other connections. */
     private static final long TIME_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** How many commands in a row may overflow the backlog before reading pauses. Reading resumes once all commands have been answered. */
+    /**
+     * How many commands in a row may overflow the backlog before reading pauses. Reading resumes
+     * once all commands have been answered.
+     */
     private static final int MAX_CONSECUTIVE_REFUSALS = 4_096;
 
     private static final String TOO_LARGE =
             "a command may have at most %d bytes and %d words: raft-lock keeps locks and is not a cache"
                     .formatted(RespDecoder.MAX_COMMAND_BYTES, RespDecoder.MAX_WORDS);
 
-    /** A position in the order of replies. It holds one command. If {@code command} is null, it stands instead for {@code count} consecutive commands that did not fit in the backlog, or for the end of the connection. */
+    /**
+     * A position in the order of replies. It holds one command. If {@code command} is null, it
+     * stands instead for {@code count} consecutive commands that did not fit in the backlog, or for
+     * the end of the connection.
+     */
     private static final class Slot {
         final RespDecoder.@Nullable Command command;
         final int size;
@@ -297,7 +304,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                         .thenCompose(
                                 started ->
                                         slot.earlierRefusal != null && task.needsLeader()
-                                                ? CompletableFuture.failedFuture(slot.earlierRefusal)
+                                                ? CompletableFuture.failedFuture(
+                                                        slot.earlierRefusal)
                                                 : started.work().get())
                         .whenComplete((reply, failure) -> onCompleted(slot, task, reply, failure));
     }
@@ -309,7 +317,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         task.keys().forEach(keysInUse::remove);
         slot.isRefused = cause instanceof Refusal;
         slot.reply = cause instanceof Refusal refusal ? task.refusalReply().apply(refusal) : reply;
-        if (cause instanceof Refusal refusal && refusal.isTemporary() && slot.earlierRefusal == null) {
+        if (cause instanceof Refusal refusal
+                && refusal.isTemporary()
+                && slot.earlierRefusal == null) {
             // Fail the queued commands too. Otherwise each would wait for its own timeout, and run
             // long after its sender gave up.
             unstartedSlots.forEach(waiting -> waiting.earlierRefusal = refusal);
@@ -355,7 +365,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             discardRemaining();
             ChannelFuture unused = written.addListener(done -> beginLingeringClose());
         } else {
-            if (!channel.config().isAutoRead() && channel.isWritable() && unansweredSlots.isEmpty()) {
+            if (!channel.config().isAutoRead()
+                    && channel.isWritable()
+                    && unansweredSlots.isEmpty()) {
                 channel.config().setAutoRead(true);
             }
             needsAnotherPass = true;

@@ -2,7 +2,11 @@ package io.raftlock.server.redis;
 
 /** Signals that a command was refused and had no effect. The message is the error reply. */
 class Refusal extends RuntimeException {
-    /** The error code for refusing a command that Redis would have accepted. It is not {@code ERR}, because clients such as phpredis turn that code into false, which their callers cannot tell from "the lock is held". */
+    /**
+     * The error code for refusing a command that Redis would have accepted. It is not {@code ERR},
+     * because clients such as phpredis turn that code into false, which their callers cannot tell
+     * from "the lock is held".
+     */
     static final String POLICY = "REFUSED ";
 
     private static final long serialVersionUID = 1;
@@ -21,7 +25,10 @@ class Refusal extends RuntimeException {
         return new Refusal(POLICY + why);
     }
 
-    /** Returns the refusal for an unsupported command. Clients look for the words "ERR unknown command" during their handshake. */
+    /**
+     * Returns the refusal for an unsupported command. Clients look for the words "ERR unknown
+     * command" during their handshake.
+     */
     static Refusal notALockCommand(String command) {
         return new Refusal(
                 "ERR unknown command '%s': raft-lock serves locks and is not a cache; docs/redis.md lists its commands"

@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decodes Redis commands: RESP arrays of bulk strings, or the plain lines (inline commands) that people and health checks send. The decoder buffers at most one command, of limited size. An oversized command is skipped as it arrives,
- * so that its sender gets an error and keeps its connection.
+ * Decodes Redis commands: RESP arrays of bulk strings, or the plain lines (inline commands) that
+ * people and health checks send. The decoder buffers at most one command, of limited size. An
+ * oversized command is skipped as it arrives, so that its sender gets an error and keeps its
+ * connection.
  */
 final class RespDecoder extends ByteToMessageDecoder {
     static final int MAX_COMMAND_BYTES = 16 * 1024;

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * This node's cache of parsed scripts, keyed by SHA-1. EVAL scripts have a separate table, so that a
- * client that builds a script for each call does not evict the scripts that others added with
+ * This node's cache of parsed scripts, keyed by SHA-1. EVAL scripts have a separate table, so that
+ * a client that builds a script for each call does not evict the scripts that others added with
  * SCRIPT LOAD.
  */
 final class Scripts {

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Handles one connection's Sentinel commands, with which a client discovers and tracks the {@link
- * Master}. These commands need no authentication, since clients have separate credentials for Sentinels.
+ * Master}. These commands need no authentication, since clients have separate credentials for
+ * Sentinels.
  */
 final class Sentinel {
     private static final String SWITCH_MASTER = "+switch-master";
@@ -142,7 +143,8 @@ final class Sentinel {
     }
 
     /**
-     * Returns the message to publish if the master has changed, or null. This includes a change after the client asked for the master but before it subscribed.
+     * Returns the message to publish if the master has changed, or null. This includes a change
+     * after the client asked for the master but before it subscribed.
      */
     @Nullable Reply switchMessage(HostPort master) {
         HostPort oldMaster = lastReportedMaster;

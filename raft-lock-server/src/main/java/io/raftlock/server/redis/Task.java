@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 /**
  * A parsed command that has not started.
  *
- * @param keys the keys that the command uses. Earlier commands of the same connection that use any of these keys must complete first
+ * @param keys the keys that the command uses. Earlier commands of the same connection that use any
+ *     of these keys must complete first
  * @param isExclusive whether the command waits for all earlier commands and blocks all later ones
  * @param work runs the command, and may throw a {@link Refusal}
  * @param refusalReply converts a refusal to a reply

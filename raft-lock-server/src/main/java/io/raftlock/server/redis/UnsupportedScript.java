@@ -7,7 +7,8 @@ final class UnsupportedScript extends Refusal {
     /**
      * Creates a refusal.
      *
-     * @param why what the script does wrong, such as "is nested too deeply"; must not contain the caller's values
+     * @param why what the script does wrong, such as "is nested too deeply"; must not contain the
+     *     caller's values
      */
     UnsupportedScript(String why) {
         super(

@@ -98,6 +98,7 @@ final class Upstream implements LeaderSession.Owner {
     private final InternalLimits limits;
     private final long keepAliveIntervalNanos;
     private final Set<Call> calls = new LinkedHashSet<>();
+
     /** The numbers of the requests that still await a definite response. */
     private final TreeSet<Long> unanswered = new TreeSet<>();
 
@@ -134,7 +135,8 @@ final class Upstream implements LeaderSession.Owner {
         Call call =
                 new Call(
                         transaction.steps().isEmpty() ? Kind.READ : Kind.WRITE,
-                        (id, number, answeredUpTo) -> new Request.Transact(id, number, answeredUpTo, transaction));
+                        (id, number, answeredUpTo) ->
+                                new Request.Transact(id, number, answeredUpTo, transaction));
         for (KeyTransaction.Step step : transaction.steps()) {
             call.convertsHoldToKey |= step.change().action() == KeyTransaction.Action.ADOPT;
         }
@@ -283,9 +285,10 @@ final class Upstream implements LeaderSession.Owner {
     }
 
     /**
-     * Marks a request that creates keys as a first attempt, if no earlier attempt can have taken effect. The leader may answer a first attempt without a log entry. A retry must go
-     * through the log, or it could find the key that an earlier attempt set and report that key as held
-     * by someone else.
+     * Marks a request that creates keys as a first attempt, if no earlier attempt can have taken
+     * effect. The leader may answer a first attempt without a log entry. A retry must go through
+     * the log, or it could find the key that an earlier attempt set and report that key as held by
+     * someone else.
      */
     private Request markIfFirstAttempt(Call call, Request request) {
         return request instanceof Request.Transact transact

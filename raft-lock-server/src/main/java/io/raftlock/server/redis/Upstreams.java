@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-/** Keeps an {@link Upstream}, which sends requests to the leader, for each caller. While any upstream exists, a timer drives retries, timeouts and keep-alives. */
+/**
+ * Keeps an {@link Upstream}, which sends requests to the leader, for each caller. While any
+ * upstream exists, a timer drives retries, timeouts and keep-alives.
+ */
 final class Upstreams {
     private static final long TICK_MILLIS = 20;
 
@@ -86,7 +89,8 @@ final class Upstreams {
     }
 
     /**
-     * Refuses new commands, cancels all queued acquires, and completes the future when no request is left.
+     * Refuses new commands, cancels all queued acquires, and completes the future when no request
+     * is left.
      */
     void drain(CompletableFuture<Void> drained) {
         isDraining = true;
@@ -106,7 +110,10 @@ final class Upstreams {
         return new Refusal("TRYAGAIN this node is stopping: use another node");
     }
 
-    /** Ends all sessions, so that their acquires leave the lock queues now rather than when the sessions expire. */
+    /**
+     * Ends all sessions, so that their acquires leave the lock queues now rather than when the
+     * sessions expire.
+     */
     void close() {
         List.copyOf(byCaller.values()).forEach(Upstream::abandon);
     }

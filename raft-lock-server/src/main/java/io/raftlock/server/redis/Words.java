@@ -92,6 +92,7 @@ final class Words {
 
     /** Returns the start of a word in printable ASCII, for an error message. */
     static String excerpt(String word) {
-        return word.substring(0, Math.min(word.length(), MAX_EXCERPT_LENGTH)).replaceAll("[^ -~]", "?");
+        return word.substring(0, Math.min(word.length(), MAX_EXCERPT_LENGTH))
+                .replaceAll("[^ -~]", "?");
     }
 }

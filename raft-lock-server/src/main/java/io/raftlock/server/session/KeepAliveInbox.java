@@ -10,9 +10,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Keep-alives waiting for the leader to confirm its leadership with a majority. Any thread may add; the tick
- * thread drains the queue. There may be many thousands per second, so only the first of a batch
- * wakes the tick thread.
+ * Keep-alives waiting for the leader to confirm its leadership with a majority. Any thread may add;
+ * the tick thread drains the queue. There may be many thousands per second, so only the first of a
+ * batch wakes the tick thread.
  */
 final class KeepAliveInbox {
     static final int MAX_WAITING = 500_000;

@@ -26,7 +26,9 @@ import java.util.function.Consumer;
  * time-limited holds. Owned by the tick thread. Callbacks from other threads are posted to the tick
  * thread, and ignored once the term has ended.
  *
- * <p>Keep-alives are answered in <i>rounds</i>, and all keep-alives of a round share one confirmation of leadership by a majority. A session is <i>silent</i> while the leader receives nothing from it. In this class, {@code nowNanos} is monotonic time, {@code leaderNanos} is {@link
+ * <p>Keep-alives are answered in <i>rounds</i>, and all keep-alives of a round share one
+ * confirmation of leadership by a majority. A session is <i>silent</i> while the leader receives
+ * nothing from it. In this class, {@code nowNanos} is monotonic time, {@code leaderNanos} is {@link
  * LeaderTime}, and {@code clockMillis} is the {@link ClusterClock}.
  */
 final class LeaderTerm {
@@ -42,7 +44,8 @@ final class LeaderTerm {
     private static final long IDLE_STAMP_INTERVAL_MILLIS = 1_000;
 
     /**
-     * A session gets a {@linkplain TtlCheckpoints TTL checkpoint} when it has been silent for {@code TTL / CHECKPOINT_DIVISOR}.
+     * A session gets a {@linkplain TtlCheckpoints TTL checkpoint} when it has been silent for
+     * {@code TTL / CHECKPOINT_DIVISOR}.
      */
     private static final int CHECKPOINT_DIVISOR = 3;
 
@@ -265,7 +268,9 @@ final class LeaderTerm {
         boolean supportsCheckpoints =
                 log.read(LockStateMachine::format) >= Command.Kind.CHECKPOINT_TTL.format();
         Timer timer = timers.firstDue(leaderNanos);
-        while (timer != null && expiringSessions.size() < maxExpiriesInFlight && checkpoints.hasRoom()) {
+        while (timer != null
+                && expiringSessions.size() < maxExpiriesInFlight
+                && checkpoints.hasRoom()) {
             review(timer, leaderNanos, supportsCheckpoints);
             timer = timers.firstDue(leaderNanos);
         }
@@ -395,7 +400,8 @@ final class LeaderTerm {
 
     private static boolean isStampDue(LockStateMachine state, long clockMillis) {
         return state.hasDeferredWork(clockMillis)
-                || (state.hasDeadlines() && clockMillis - state.clockMillis() >= IDLE_STAMP_INTERVAL_MILLIS);
+                || (state.hasDeadlines()
+                        && clockMillis - state.clockMillis() >= IDLE_STAMP_INTERVAL_MILLIS);
     }
 
     // -- formats
@@ -408,7 +414,9 @@ final class LeaderTerm {
         int highestAllowedFormat = log.unheldFormatOfAll();
         if (!isFormatChangeInFlight && highestAllowedFormat > log.read(LockStateMachine::format)) {
             isFormatChangeInFlight = true;
-            propose(new Command.RaiseFormat(highestAllowedFormat), result -> isFormatChangeInFlight = false);
+            propose(
+                    new Command.RaiseFormat(highestAllowedFormat),
+                    result -> isFormatChangeInFlight = false);
         }
     }
 }

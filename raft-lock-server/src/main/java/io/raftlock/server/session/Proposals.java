@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 @FunctionalInterface
 interface Proposals {
     /**
-     * Proposes the command. The callback receives the result once, on the tick thread, unless the term ends
-     * first.
+     * Proposes the command. The callback receives the result once, on the tick thread, unless the
+     * term ends first.
      */
     void propose(Command command, Consumer<Verdict> callback);
 }

@@ -13,7 +13,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Confirms keep-alives, and expires sessions and time-limited holds, while this node is the leader.
- * Owned by the tick thread, to which other threads post. The current time is always passed as an argument. <p>A <i>pause</i> is a period in which this process did not run, as during a long garbage collection. Pauses are normally excluded from {@link LeaderTime}, which measures TTLs. The process is <i>starved</i> if it has recently spent much more time paused than running.
+ * Owned by the tick thread, to which other threads post. The current time is always passed as an
+ * argument.
+ *
+ * <p>A <i>pause</i> is a period in which this process did not run, as during a long garbage
+ * collection. Pauses are normally excluded from {@link LeaderTime}, which measures TTLs. The
+ * process is <i>starved</i> if it has recently spent much more time paused than running.
  */
 public final class SessionTicker {
     /** How often sessions and holds are checked for expiry. */
@@ -27,7 +32,10 @@ public final class SessionTicker {
 
     private static final long MAX_EXPIRY_SUSPENSION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The longest interval, in leader time, between two checks for expired sessions. It applies when every tick is late, which would otherwise suspend expiry indefinitely. */
+    /**
+     * The longest interval, in leader time, between two checks for expired sessions. It applies
+     * when every tick is late, which would otherwise suspend expiry indefinitely.
+     */
     private static final long MAX_REVIEW_GAP_NANOS = 10 * TICK_NANOS;
 
     /** How much of each pause counts as leader time while the process is starved. */
@@ -56,7 +64,8 @@ public final class SessionTicker {
     private long intervalNanos = TICK_NANOS;
 
     /**
-     * The monotonic time until which expiry is suspended after a pause, so that the keep-alives that arrived during the pause can be read first.
+     * The monotonic time until which expiry is suspended after a pause, so that the keep-alives
+     * that arrived during the pause can be read first.
      */
     private long expirySuspendedUntilNanos;
 
@@ -156,8 +165,9 @@ public final class SessionTicker {
     }
 
     /**
-     * Runs one turn of the {@link TickLoop}: all the work that is due. Must be called after any other method. Returns the delay until the
-     * next call in nanoseconds, at most {@link #IDLE_TICK_NANOS}.
+     * Runs one turn of the {@link TickLoop}: all the work that is due. Must be called after any
+     * other method. Returns the delay until the next call in nanoseconds, at most {@link
+     * #IDLE_TICK_NANOS}.
      */
     public long turn(long nowNanos) {
         long nextIntervalNanos =

@@ -12,7 +12,8 @@ import java.util.TreeSet;
 /** A timer for each open session, in {@link LeaderTime}. Owned by the tick thread. */
 final class SessionTimers {
     /**
-     * The schedule for checking whether a session needs a {@linkplain TtlCheckpoints TTL checkpoint} or has expired.
+     * The schedule for checking whether a session needs a {@linkplain TtlCheckpoints TTL
+     * checkpoint} or has expired.
      *
      * @param sinceNanos when this leader started tracking the session
      * @param minDeadlineNanos the earliest expiry, even if the session sends nothing

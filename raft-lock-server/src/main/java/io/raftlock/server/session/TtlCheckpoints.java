@@ -14,9 +14,11 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Tracks the sessions that have, or may have, a TTL checkpoint in the log. A checkpoint records how long the leader has not heard from a session, and a TTL reset clears the checkpoint. The next leader gives a checkpointed
- * session only its remaining TTL. The session's keep-alives are therefore acknowledged only after a
- * TTL reset has committed; otherwise, if this leader crashed before the commit, the next could expire a session that its client still relies on.
+ * Tracks the sessions that have, or may have, a TTL checkpoint in the log. A checkpoint records how
+ * long the leader has not heard from a session, and a TTL reset clears the checkpoint. The next
+ * leader gives a checkpointed session only its remaining TTL. The session's keep-alives are
+ * therefore acknowledged only after a TTL reset has committed; otherwise, if this leader crashed
+ * before the commit, the next could expire a session that its client still relies on.
  *
  * <p>Owned by the tick thread.
  */
@@ -77,7 +79,8 @@ final class TtlCheckpoints {
     void propose(Command.CheckpointTtl checkpoint) {
         checkpointedSessions.add(checkpoint.session());
         checkpointsInFlight++;
-        proposals.propose(checkpoint, verdict -> onCheckpointVerdict(checkpoint.session(), verdict));
+        proposals.propose(
+                checkpoint, verdict -> onCheckpointVerdict(checkpoint.session(), verdict));
     }
 
     private void onCheckpointVerdict(SessionId session, Verdict verdict) {

@@ -33,19 +33,22 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS for a node's ports; only TLS 1.3 is supported. Changed certificate, key and CA files are reloaded within seconds,
- * without closing open connections.
+ * TLS for a node's ports; only TLS 1.3 is supported. Changed certificate, key and CA files are
+ * reloaded within seconds, without closing open connections.
  */
 public final class NodeTls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
     private static final long RELOAD_INTERVAL_SECONDS = 2;
 
-    /** The handshake timeout for clients. It is generous, because many clients may connect at once after a failover. */
+    /**
+     * The handshake timeout for clients. It is generous, because many clients may connect at once
+     * after a failover.
+     */
     private static final Duration CLIENT_HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * The handshake timeout between nodes. It is short, because the Raft port has few connection slots and elections wait for these
-     * handshakes.
+     * The handshake timeout between nodes. It is short, because the Raft port has few connection
+     * slots and elections wait for these handshakes.
      */
     private static final Duration NODE_HANDSHAKE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -204,7 +207,8 @@ public final class NodeTls implements AutoCloseable {
         Identity identity = Identity.read(settings.certificate(), settings.key());
         List<X509Certificate> authorities = new PemFile(settings.authority()).certificates();
         PeerTrust trust = PeerTrust.of(authorities);
-        PeerTrust nodeTrust = requiresExtendedKeyUsage ? trust.forNodes() : trust.forNodesWithOptionalUsage();
+        PeerTrust nodeTrust =
+                requiresExtendedKeyUsage ? trust.forNodes() : trust.forNodesWithOptionalUsage();
         try {
             nodeTrust.checkClientTrusted(
                     identity.chain().toArray(X509Certificate[]::new),
@@ -245,12 +249,17 @@ public final class NodeTls implements AutoCloseable {
 
     /** Returns TLS for the client port, where a client certificate is optional. */
     public TlsPort clientPort() {
-        return port("client port", Contexts::optionalClientAuth, handshakePool, CLIENT_HANDSHAKE_TIMEOUT);
+        return port(
+                "client port",
+                Contexts::optionalClientAuth,
+                handshakePool,
+                CLIENT_HANDSHAKE_TIMEOUT);
     }
 
     /** Returns TLS for the HTTP API port, where a client certificate is optional. */
     public TlsPort apiPort() {
-        return port("API port", Contexts::optionalClientAuth, handshakePool, CLIENT_HANDSHAKE_TIMEOUT);
+        return port(
+                "API port", Contexts::optionalClientAuth, handshakePool, CLIENT_HANDSHAKE_TIMEOUT);
     }
 
     /** Returns TLS for the Redis port, which asks for no certificate. */
@@ -265,7 +274,8 @@ public final class NodeTls implements AutoCloseable {
 
     /** Returns TLS for the Raft port, where peers must present a server certificate. */
     public TlsPort nodePort() {
-        return port("raft port", Contexts::inboundFromNodes, nodeHandshakePool, NODE_HANDSHAKE_TIMEOUT);
+        return port(
+                "raft port", Contexts::inboundFromNodes, nodeHandshakePool, NODE_HANDSHAKE_TIMEOUT);
     }
 
     private TlsPort port(

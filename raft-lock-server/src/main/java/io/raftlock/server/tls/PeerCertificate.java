@@ -132,7 +132,9 @@ public final class PeerCertificate {
     }
 
     /**
-     * Returns the most specific common name: alice in {@code CN=alice,CN=Users,DC=example}. Returns empty if that name is not a string, or if its relative distinguished name has several common names. There is no fallback to a less specific name, which would identify somebody else.
+     * Returns the most specific common name: alice in {@code CN=alice,CN=Users,DC=example}. Returns
+     * empty if that name is not a string, or if its relative distinguished name has several common
+     * names. There is no fallback to a less specific name, which would identify somebody else.
      */
     static Optional<String> commonName(X500Principal subject) {
         try {

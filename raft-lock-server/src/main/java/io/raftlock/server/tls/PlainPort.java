@@ -39,7 +39,8 @@ public final class PlainPort extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        if (bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TlsEntrance.HANDSHAKE_RECORD_TYPE) {
+        if (bytes.isReadable()
+                && bytes.getByte(bytes.readerIndex()) == TlsEntrance.HANDSHAKE_RECORD_TYPE) {
             bytes.release();
             logOf(ctx.channel())
                     .refused(

@@ -14,7 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The first handler on a TLS port, which tells TLS from plaintext by the first byte. Later handlers do not see a TLS connection, and so send nothing, until its handshake has succeeded. Owned by the event loop.
+ * The first handler on a TLS port, which tells TLS from plaintext by the first byte. Later handlers
+ * do not see a TLS connection, and so send nothing, until its handshake has succeeded. Owned by the
+ * event loop.
  */
 final class TlsEntrance extends ChannelInboundHandlerAdapter {
     /**

@@ -38,8 +38,9 @@ public final class TlsPort {
     }
 
     /**
-     * Returns the entrance of a new connection's pipeline: the handler that must come first, and that starts the TLS handshake. Later handlers see
-     * the channel become active once it is secured.
+     * Returns the entrance of a new connection's pipeline: the handler that must come first, and
+     * that starts the TLS handshake. Later handlers see the channel become active once it is
+     * secured.
      *
      * @param refusePlaintext replaces the serving handlers with one that explains the refusal to a
      *     plaintext caller, if the protocol allows

@@ -28,7 +28,8 @@ public record Validity(Instant from, Instant until) {
     }
 
     /**
-     * Returns the validity of the earliest-expiring CA on the path from the chain's leaf certificate to a trusted CA. Other trusted CAs, such as one that is being retired, do not
+     * Returns the validity of the earliest-expiring CA on the path from the chain's leaf
+     * certificate to a trusted CA. Other trusted CAs, such as one that is being retired, do not
      * count.
      */
     static Validity ofIssuers(List<X509Certificate> chain, List<X509Certificate> trustedCas) {

@@ -16,7 +16,8 @@ import java.util.function.Predicate;
 /**
  * Limits the connections of a port so that untrusted callers cannot lock others out. A connection
  * is untrusted until {@link #trust} is called. When the port is full, a new connection evicts the
- * oldest untrusted connection of the host with the most untrusted connections. For use by any thread.
+ * oldest untrusted connection of the host with the most untrusted connections. For use by any
+ * thread.
  */
 public final class ConnectionLimit {
     /**
@@ -97,7 +98,11 @@ public final class ConnectionLimit {
         }
     }
 
-    /** Returns the connection to evict, or null if there is none. A connection that is still within its handshake allowance is evicted only if its host has more untrusted connections than the newcomer's host would have. */
+    /**
+     * Returns the connection to evict, or null if there is none. A connection that is still within
+     * its handshake allowance is evicted only if its host has more untrusted connections than the
+     * newcomer's host would have.
+     */
     private @Nullable Slot chooseVictim(Slot newcomer) {
         long nowNanos = newcomer.acceptedNanos();
         Set<Slot> largestGroup =
@@ -106,7 +111,9 @@ public final class ConnectionLimit {
                                 Comparator.<Set<Slot>>comparingInt(Set::size)
                                         .thenComparingLong(
                                                 hostSlots ->
-                                                        nowNanos - oldest(hostSlots).acceptedNanos()))
+                                                        nowNanos
+                                                                - oldest(hostSlots)
+                                                                        .acceptedNanos()))
                         .orElse(null);
         if (largestGroup == null) {
             return null;

@@ -70,7 +70,10 @@ public final class FileDescriptors {
 
     private static final long RESERVED_DESCRIPTORS = 256;
 
-    /** The maximum number of sockets admitted before the open descriptors are counted again. Counting takes milliseconds, which is too slow to do for every socket. */
+    /**
+     * The maximum number of sockets admitted before the open descriptors are counted again.
+     * Counting takes milliseconds, which is too slow to do for every socket.
+     */
     private static final long MAX_SOCKETS_PER_COUNT = 1_024;
 
     private static final long RECOUNT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -96,7 +99,8 @@ public final class FileDescriptors {
 
     synchronized boolean tryTake(Use use, long nowNanos) {
         if (!hasRoomFor(use)
-                && (socketsSinceLastCount > 0 || nowNanos - lastCountNanos >= RECOUNT_INTERVAL_NANOS)) {
+                && (socketsSinceLastCount > 0
+                        || nowNanos - lastCountNanos >= RECOUNT_INTERVAL_NANOS)) {
             lastCount = counter.get();
             lastCountNanos = nowNanos;
             socketsSinceLastCount = 0;

@@ -8,7 +8,8 @@ import io.raftlock.protocol.Login;
 import java.util.HexFormat;
 
 /**
- * Derives the request numbers by which the state machine recognizes retries of HTTP requests. All nodes and versions must derive the same numbers.
+ * Derives the request numbers by which the state machine recognizes retries of HTTP requests. All
+ * nodes and versions must derive the same numbers.
  *
  * <p>A number consists of the request id that the caller chose, 30 bits of a hash of the operation,
  * and a low bit that is set only in {@linkplain #spare spare numbers}. Without the hash, a caller
@@ -16,10 +17,16 @@ import java.util.HexFormat;
  * any leader recognize an HTTP acquire in the replicated state.
  */
 public final class HttpNumbers {
-    /** The size of the retry window: how many of a session's most recent request ids can be retried. A session has room for four stored responses per id. */
+    /**
+     * The size of the retry window: how many of a session's most recent request ids can be retried.
+     * A session has room for four stored responses per id.
+     */
     public static final int WINDOW = 2_000;
 
-    /** The number of holds that fit in a keep-alive response even if every one of them is being recalled. */
+    /**
+     * The number of holds that fit in a keep-alive response even if every one of them is being
+     * recalled.
+     */
     public static final int MAX_HOLDS_PER_KEEP_ALIVE = 500;
 
     private static final int ID_SHIFT = 31;
@@ -71,7 +78,9 @@ public final class HttpNumbers {
     }
 
     /**
-     * Returns the number up to which requests count as answered once the given request has arrived. Those requests are outside the {@linkplain #WINDOW retry window}, so the cluster may discard their responses.
+     * Returns the number up to which requests count as answered once the given request has arrived.
+     * Those requests are outside the {@linkplain #WINDOW retry window}, so the cluster may discard
+     * their responses.
      */
     public static long answeredUpTo(long number) {
         return Math.max(0, ((id(number) - WINDOW + 1) << ID_SHIFT) - 1);

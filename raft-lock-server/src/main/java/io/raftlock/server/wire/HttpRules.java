@@ -51,7 +51,10 @@ public final class HttpRules extends ChannelDuplexHandler {
             this(HttpResponseStatus.BAD_REQUEST, message);
         }
 
-        /** Returns the violation for a failed request, whether Netty's codec or this handler rejected the request. */
+        /**
+         * Returns the violation for a failed request, whether Netty's codec or this handler
+         * rejected the request.
+         */
         public static Violation of(Throwable cause) {
             if (cause instanceof Violation violation) {
                 return violation;

@@ -66,9 +66,9 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
     }
 
     /**
-     * Makes the JVM forget resolved addresses after 1 s instead of 30 s, as a peer whose address has changed
-     * cannot be reached until the old one expires. Must be called before the first name is
-     * resolved.
+     * Makes the JVM forget resolved addresses after 1 s instead of 30 s, as a peer whose address
+     * has changed cannot be reached until the old one expires. Must be called before the first name
+     * is resolved.
      */
     public static void forgetSoon() {
         Security.setProperty("networkaddress.cache.ttl", "1");

@@ -41,8 +41,8 @@ public final class SocketWriter {
     }
 
     /**
-     * Returns a writer that writes past the pipeline, directly to the socket. It is for a channel whose handlers do not transform
-     * outgoing bytes.
+     * Returns a writer that writes past the pipeline, directly to the socket. It is for a channel
+     * whose handlers do not transform outgoing bytes.
      */
     public static SocketWriter past(Channel channel) {
         return new SocketWriter(
@@ -50,8 +50,8 @@ public final class SocketWriter {
     }
 
     /**
-     * Returns a writer that writes through the pipeline, for a channel whose handlers transform outgoing
-     * bytes, as TLS does.
+     * Returns a writer that writes through the pipeline, for a channel whose handlers transform
+     * outgoing bytes, as TLS does.
      */
     public static SocketWriter through(Channel channel) {
         return new SocketWriter(channel, null);
@@ -83,7 +83,11 @@ public final class SocketWriter {
         return queuedBytes;
     }
 
-    /** Writes as much as possible directly, and queues the rest on the event loop. Returns true if nothing was queued, in which case the caller must release the buffer and run {@code whenDone}. */
+    /**
+     * Writes as much as possible directly, and queues the rest on the event loop. Returns true if
+     * nothing was queued, in which case the caller must release the buffer and run {@code
+     * whenDone}.
+     */
     private synchronized boolean writeOrQueue(ByteBuf bytes, Runnable whenDone) throws IOException {
         if (socket == null && !channel.isOpen()) {
             // The event loop may have stopped, in which case Netty would log every write.

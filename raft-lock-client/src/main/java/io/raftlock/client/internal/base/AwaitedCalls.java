@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The pending API calls of a client. An internal error may corrupt the rest of the client's state, so the calls are tracked separately here, where they can still be found and failed. Every call is registered, so a linked list is used to avoid the cost of hashing. For use by any thread: the links are guarded by
- * {@code this}.
+ * The pending API calls of a client. An internal error may corrupt the rest of the client's state,
+ * so the calls are tracked separately here, where they can still be found and failed. Every call is
+ * registered, so a linked list is used to avoid the cost of hashing. For use by any thread: the
+ * links are guarded by {@code this}.
  */
 final class AwaitedCalls {
     private @Nullable Entry newest;
@@ -33,8 +35,8 @@ final class AwaitedCalls {
         void fail(Throwable cause) {
             onFailure.accept(cause);
             if (contains(this)) {
-// The promise was already completed, but the internal error struck before its
-// caller was woken.
+                // The promise was already completed, but the internal error struck before its
+                // caller was woken.
                 promise.wakeAgain();
                 remove();
             }

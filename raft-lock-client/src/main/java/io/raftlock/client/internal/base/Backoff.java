@@ -12,7 +12,11 @@ public final class Backoff {
     private final RandomGenerator random;
     private double intervalNanos;
 
-    public Backoff(double initialIntervalNanos, double maxIntervalNanos, double growthFactor, RandomGenerator random) {
+    public Backoff(
+            double initialIntervalNanos,
+            double maxIntervalNanos,
+            double growthFactor,
+            RandomGenerator random) {
         this.initialIntervalNanos = initialIntervalNanos;
         this.maxIntervalNanos = maxIntervalNanos;
         this.growthFactor = growthFactor;

@@ -6,7 +6,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * The result of one call. A promise is <em>settled</em> once the event loop has completed it with a value or a failure, or the caller has given up waiting. Only the first of these takes effect, so a call is never both granted and timed out.
+ * The result of one call. A promise is <em>settled</em> once the event loop has completed it with a
+ * value or a failure, or the caller has given up waiting. Only the first of these takes effect, so
+ * a call is never both granted and timed out.
  */
 public final class CallPromise<T> {
     private final AtomicReference<@Nullable Object> outcome = new AtomicReference<>();
@@ -59,7 +61,10 @@ public final class CallPromise<T> {
         return settle(new Failure(exception));
     }
 
-    /** Records that the caller has stopped waiting. Returns false if the promise was already settled. */
+    /**
+     * Records that the caller has stopped waiting. Returns false if the promise was already
+     * settled.
+     */
     public boolean giveUp() {
         boolean isFirst = outcome.compareAndSet(null, GivenUp.GIVEN_UP);
         if (isFirst) {
@@ -73,7 +78,7 @@ public final class CallPromise<T> {
         afterSettling = task;
     }
 
-/** Wakes the caller again, in case an error cut the first attempt short. */
+    /** Wakes the caller again, in case an error cut the first attempt short. */
     void wakeAgain() {
         if (outcome.get() != GivenUp.GIVEN_UP) {
             wakeCaller.run();

@@ -6,9 +6,15 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** A worker of {@link CallbackThreads} that runs queued callbacks until the queue is empty. Other threads may call {@link #check}, but not concurrently. */
+/**
+ * A worker of {@link CallbackThreads} that runs queued callbacks until the queue is empty. Other
+ * threads may call {@link #check}, but not concurrently.
+ */
 final class CallbackRunner implements Runnable {
-    /** The time after which a callback counts as long-running. Waiting for a shorter callback is cheaper than starting another thread. */
+    /**
+     * The time after which a callback counts as long-running. Waiting for a shorter callback is
+     * cheaper than starting another thread.
+     */
     private static final long LONG_RUNNING_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Queue<Runnable> queue;
@@ -31,14 +37,15 @@ final class CallbackRunner implements Runnable {
         PROGRESSING,
         /** The current callback is blocked, and may be waiting for one that is still queued. */
         BLOCKED,
-/** The current callback is long-running, but not blocked. */
+        /** The current callback is long-running, but not blocked. */
         COMPUTING
     }
 
     /**
      * Creates a runner.
- *
- * @param activeRunners the shared set of runners that have neither exited nor been found blocked
+     *
+     * @param activeRunners the shared set of runners that have neither exited nor been found
+     *     blocked
      */
     CallbackRunner(Queue<Runnable> queue, Set<CallbackRunner> activeRunners, Runnable onExit) {
         this.queue = queue;

@@ -18,7 +18,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * An executor for callbacks that adds threads on demand. Short callbacks share one thread, since waking another would cost more than running them. More threads start as soon as a callback blocks, because that callback may be waiting for one that is still queued. Each blocked callback thus has its own thread, and only the operating system limits their number. For use by any thread.
+ * An executor for callbacks that adds threads on demand. Short callbacks share one thread, since
+ * waking another would cost more than running them. More threads start as soon as a callback
+ * blocks, because that callback may be waiting for one that is still queued. Each blocked callback
+ * thus has its own thread, and only the operating system limits their number. For use by any
+ * thread.
  */
 public final class CallbackThreads implements Executor {
     private static final ClientLog LOG = new ClientLog(CallbackThreads.class);
@@ -59,8 +63,8 @@ public final class CallbackThreads implements Executor {
 
     /**
      * Creates an executor with a fallback.
- *
- * @param fallback runs a task for which no thread can be started, and returns whether it
+     *
+     * @param fallback runs a task for which no thread can be started, and returns whether it
      *     accepted the task
      */
     CallbackThreads(ThreadFactory factory, Predicate<Runnable> fallback) {
@@ -85,7 +89,10 @@ public final class CallbackThreads implements Executor {
         startRunnerOrScheduleCheck();
     }
 
-    /** Runs a batch of tasks. All are queued before a runner starts, so that the runner does not find the queue empty in the middle of the batch. */
+    /**
+     * Runs a batch of tasks. All are queued before a runner starts, so that the runner does not
+     * find the queue empty in the middle of the batch.
+     */
     void executeAll(List<? extends Runnable> tasks) {
         queue.addAll(tasks);
         startRunnerOrScheduleCheck();
@@ -149,7 +156,9 @@ public final class CallbackThreads implements Executor {
     }
 
     /**
-     * Starts more runners if none will take the next callback soon. If all runners are blocked, starts two for each one that this check found blocked, so that hundreds of blocking callbacks all start within a few checks.
+     * Starts more runners if none will take the next callback soon. If all runners are blocked,
+     * starts two for each one that this check found blocked, so that hundreds of blocking callbacks
+     * all start within a few checks.
      */
     private void checkRunners() {
         int blockedCount = 0;
@@ -165,7 +174,8 @@ public final class CallbackThreads implements Executor {
         int runnersToStart = 0;
         if (activeRunners.isEmpty()) {
             runnersToStart = Math.min(Math.max(1, 2 * blockedCount), queue.size());
-        } else if (computingCount == activeRunners.size() && computingCount < MAX_COMPUTING_RUNNERS) {
+        } else if (computingCount == activeRunners.size()
+                && computingCount < MAX_COMPUTING_RUNNERS) {
             runnersToStart = 1;
         }
         isOutOfThreads = false;
@@ -175,7 +185,10 @@ public final class CallbackThreads implements Executor {
         scheduleCheck(isCheckScheduled, CHECK_INTERVAL_MILLIS);
     }
 
-    /** Starts a runner if callbacks are queued and no runner is active. This happens if memory or threads ran out, or if a callback arrived between a runner's last poll and its exit. */
+    /**
+     * Starts a runner if callbacks are queued and no runner is active. This happens if memory or
+     * threads ran out, or if a callback arrived between a runner's last poll and its exit.
+     */
     void resume() {
         if (!queue.isEmpty() && activeRunners.isEmpty()) {
             boolean unused = startRunner();

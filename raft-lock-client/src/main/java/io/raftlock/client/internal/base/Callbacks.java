@@ -10,7 +10,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs user code, never on the event loop, and logs any exception that the code throws. For use by any thread.
+ * Runs user code, never on the event loop, and logs any exception that the code throws. For use by
+ * any thread.
  *
  * <p>Without an executor from the user, callbacks run on daemon threads: as many as needed so that
  * blocked callbacks do not delay the others. Session listeners and election observers have a
@@ -69,7 +70,10 @@ public final class Callbacks {
         }
     }
 
-    /** Hands the batch of callbacks gathered by {@link #addToBatch} over to their executor. Must be called on the loop, and can be retried if it throws. */
+    /**
+     * Hands the batch of callbacks gathered by {@link #addToBatch} over to their executor. Must be
+     * called on the loop, and can be retried if it throws.
+     */
     public void handOverGathered() {
         if (batch.isEmpty()) {
             return;
@@ -116,7 +120,10 @@ public final class Callbacks {
     }
 
     /**
-     * A callback that runs at most once, and never on the event loop, where blocking would endanger every held lock. The user's executor guarantees neither property: it may throw (for example, for lack of a thread) and still run the task, or run the task on the calling thread when saturated.
+     * A callback that runs at most once, and never on the event loop, where blocking would endanger
+     * every held lock. The user's executor guarantees neither property: it may throw (for example,
+     * for lack of a thread) and still run the task, or run the task on the calling thread when
+     * saturated.
      */
     private final class GuardedCallback implements Runnable {
         private final Runnable userCode;

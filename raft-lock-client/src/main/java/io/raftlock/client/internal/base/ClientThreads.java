@@ -5,7 +5,9 @@ import java.security.PrivilegedAction;
 
 /**
  * Creates the client's threads, all of them daemons. A thread may outlive the code that first
- * needed it, such as a request or an application that a server unloads. The thread therefore inherits nothing from that code: no thread-locals, class loader, protection domains or thread group.
+ * needed it, such as a request or an application that a server unloads. The thread therefore
+ * inherits nothing from that code: no thread-locals, class loader, protection domains or thread
+ * group.
  */
 public final class ClientThreads {
     private ClientThreads() {}
@@ -23,7 +25,9 @@ public final class ClientThreads {
         return isolated(() -> new Daemon(name, task));
     }
 
-    /** Whether the current thread is one of the client's own, which the application must not block. */
+    /**
+     * Whether the current thread is one of the client's own, which the application must not block.
+     */
     public static boolean isCurrent() {
         return Thread.currentThread() instanceof Own;
     }

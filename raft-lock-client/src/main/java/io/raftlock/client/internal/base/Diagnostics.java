@@ -7,7 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs logging and metrics calls on a background thread, so that a slow appender or meter cannot block the client's threads. Calls that find the queue full are dropped. For use by any thread.
+ * Runs logging and metrics calls on a background thread, so that a slow appender or meter cannot
+ * block the client's threads. Calls that find the queue full are dropped. For use by any thread.
  */
 public final class Diagnostics {
     private static final long IDLE_MILLIS = 500;

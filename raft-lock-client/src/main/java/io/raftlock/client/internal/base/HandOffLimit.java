@@ -7,7 +7,8 @@ import java.util.Objects;
  * How often, and for how long, a client passes a cached lock among its own callers while another
  * client waits for it.
  *
- * @param maxTurns the maximum number of hand-offs, or 0 to disable them, so that all callers wait in the cluster's queue
+ * @param maxTurns the maximum number of hand-offs, or 0 to disable them, so that all callers wait
+ *     in the cluster's queue
  */
 public record HandOffLimit(int maxTurns, Duration maxTime) {
     public static final HandOffLimit NONE = new HandOffLimit(0, Duration.ZERO);
@@ -30,8 +31,8 @@ public record HandOffLimit(int maxTurns, Duration maxTime) {
     }
 
     /**
-     * Whether another hand-off is allowed, given the number of hand-offs ({@code turns}) and the time elapsed since another client began
-     * to wait.
+     * Whether another hand-off is allowed, given the number of hand-offs ({@code turns}) and the
+     * time elapsed since another client began to wait.
      */
     public boolean allows(int turns, long waitedNanos) {
         return turns < maxTurns && waitedNanos < Durations.nanos(maxTime);

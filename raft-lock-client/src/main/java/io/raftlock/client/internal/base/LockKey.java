@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  * Identifies a lock that a thread can hold, by its name and mode. The read lock and the write lock
  * of a name have different keys, so that a thread can hold both.
  *
- * @param others the remaining names of a lock set (several locks acquired together), or empty for a single lock
+ * @param others the remaining names of a lock set (several locks acquired together), or empty for a
+ *     single lock
  */
 public record LockKey(LockName name, LockMode mode, List<LockName> others) {
     public LockKey(LockName name, LockMode mode) {
@@ -42,7 +43,7 @@ public record LockKey(LockName name, LockMode mode, List<LockName> others) {
         return mode.equals(LockMode.MUTEX) && others.isEmpty();
     }
 
-/** Whether this key identifies a lock set. */
+    /** Whether this key identifies a lock set. */
     public boolean isSet() {
         return !others.isEmpty();
     }

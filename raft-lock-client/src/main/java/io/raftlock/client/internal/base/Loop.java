@@ -73,7 +73,8 @@ public interface Loop {
     default void unwatch(LossWatcher.Watch watch) {}
 
     /**
-     * Replaces the loop's thread if it has died. The dead thread's tasks and timers are lost. Called from a {@link LossWatcher.Watch}.
+     * Replaces the loop's thread if it has died. The dead thread's tasks and timers are lost.
+     * Called from a {@link LossWatcher.Watch}.
      *
      * @param onDeath runs before any task can reach the new thread
      */

@@ -11,8 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A watchdog thread that runs periodic checks, called {@linkplain Watch watches}, so that lost locks are noticed even if an event loop is stuck or dead. The thread runs while any watch is registered, never logs, and allocates nothing itself, so that it also works on a full
- * heap. For use by any thread.
+ * A watchdog thread that runs periodic checks, called {@linkplain Watch watches}, so that lost
+ * locks are noticed even if an event loop is stuck or dead. The thread runs while any watch is
+ * registered, never logs, and allocates nothing itself, so that it also works on a full heap. For
+ * use by any thread.
  */
 public final class LossWatcher {
     /** The watcher of all clients in this process. */
@@ -32,7 +34,8 @@ public final class LossWatcher {
     /** A periodic check. */
     public interface Watch {
         /**
-         * Runs the check, and returns the maximum delay until the next one, in nanoseconds. A check that throws is retried.
+         * Runs the check, and returns the maximum delay until the next one, in nanoseconds. A check
+         * that throws is retried.
          */
         long check();
 

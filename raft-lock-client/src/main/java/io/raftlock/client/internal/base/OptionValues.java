@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/** The values of a set of acquire options. Effectively immutable: fields are only assigned on a new instance, such as the copy that {@link #with} makes. */
+/**
+ * The values of a set of acquire options. Effectively immutable: fields are only assigned on a new
+ * instance, such as the copy that {@link #with} makes.
+ */
 public final class OptionValues implements Cloneable {
     /** The minimum hold time, or 0. */
     public long minHoldMillis;
@@ -26,7 +29,10 @@ public final class OptionValues implements Cloneable {
     /** Receives the position in the queue. */
     public @Nullable IntConsumer onProgress;
 
-    /** The number derived from the name passed to {@code AcquireOptions.owner}, or 0 if no name is set. */
+    /**
+     * The number derived from the name passed to {@code AcquireOptions.owner}, or 0 if no name is
+     * set.
+     */
     public long owner;
 
     /** The cache time, or null for the client's default. */
@@ -35,13 +41,19 @@ public final class OptionValues implements Cloneable {
     /** The hand-off limit, or null for the client's default. */
     public @Nullable HandOffLimit handOff;
 
-    /** Whether the acquire is <em>patient</em>: expected to wait indefinitely, as an election candidate does. Such a wait is neither measured nor logged as a long wait. */
+    /**
+     * Whether the acquire is <em>patient</em>: expected to wait indefinitely, as an election
+     * candidate does. Such a wait is neither measured nor logged as a long wait.
+     */
     public boolean isPatient;
 
     /** Whether the release is asynchronous, or null for the client's default. */
     public @Nullable Boolean asyncRelease;
 
-    /** Whether {@code RaftLockClient.takeUp} discards the minimum hold time of the detached hold that it claims. */
+    /**
+     * Whether {@code RaftLockClient.takeUp} discards the minimum hold time of the detached hold
+     * that it claims.
+     */
     public boolean replacesMinHold;
 
     /** Whether an acquire that times out throws, unless another owner is known to hold the lock. */
@@ -70,7 +82,8 @@ public final class OptionValues implements Cloneable {
     }
 
     /**
-     * Whether these options allow the client to cache the lock. The cluster does not see when each hold of a cached lock begins and ends.
+     * Whether these options allow the client to cache the lock. The cluster does not see when each
+     * hold of a cached lock begins and ends.
      */
     public boolean isCacheable() {
         return minHoldMillis == 0

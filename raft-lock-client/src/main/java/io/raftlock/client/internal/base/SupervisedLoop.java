@@ -36,7 +36,10 @@ public final class SupervisedLoop implements Loop {
     /** Keeps repeated restart failures from being logged again. Owned by the loop. */
     private boolean lastRestartFailed;
 
-    /** The period from a start or restart of the client to its next internal failure. Timers, connections and leases end with the generation in which they were created. */
+    /**
+     * The period from a start or restart of the client to its next internal failure. Timers,
+     * connections and leases end with the generation in which they were created.
+     */
     public final class Generation {
         private volatile @Nullable Throwable failure;
 
@@ -77,7 +80,10 @@ public final class SupervisedLoop implements Loop {
         }
     }
 
-    /** Reports that the loop's thread has died. Preallocated, and has no stack trace, which would retain the classes of the code that created the client. */
+    /**
+     * Reports that the loop's thread has died. Preallocated, and has no stack trace, which would
+     * retain the classes of the code that created the client.
+     */
     private static final class ThreadDied extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -109,7 +115,8 @@ public final class SupervisedLoop implements Loop {
     }
 
     /**
-     * Runs the first step of a call on the loop, unless the call has completed or been abandoned by then.
+     * Runs the first step of a call on the loop, unless the call has completed or been abandoned by
+     * then.
      *
      * @param onFailure fails the promise if the client restarts first
      * @throws RejectedExecutionException after {@link #shutDown}

@@ -25,7 +25,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Access to the non-public members of the API package. {@code RaftLockClient} installs the implementation before it builds the first client.
+ * Access to the non-public members of the API package. {@code RaftLockClient} installs the
+ * implementation before it builds the first client.
  */
 public abstract class ApiAccess {
     private static volatile @Nullable ApiAccess installed;

@@ -4,7 +4,8 @@ import io.raftlock.client.LossReason;
 import io.raftlock.protocol.LockRequest;
 
 /**
- * Records a client's metrics; by default, does nothing. Methods may be called on any thread, and must not block.
+ * Records a client's metrics; by default, does nothing. Methods may be called on any thread, and
+ * must not block.
  */
 public interface ClientMetrics {
     ClientMetrics NONE = new ClientMetrics() {};

@@ -6,13 +6,15 @@ import java.util.concurrent.Executor;
 
 /**
  * Adds waits for locks to the application's traces; by default, does nothing. Implementations run
- * application code, so the loop must never call them. Exceptions from the application code are not propagated.
+ * application code, so the loop must never call them. Exceptions from the application code are not
+ * propagated.
  */
 public interface ClientTracing {
     ClientTracing NONE = new ClientTracing() {};
 
     /**
-     * One wait for a lock. Any thread but the loop may end the span. Only the first call of {@link #end} or {@link #fail} has an effect.
+     * One wait for a lock. Any thread but the loop may end the span. Only the first call of {@link
+     * #end} or {@link #fail} has an effect.
      */
     interface Span {
         Span NONE = new Span() {};

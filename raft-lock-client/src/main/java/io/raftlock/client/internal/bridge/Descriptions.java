@@ -64,8 +64,9 @@ public final class Descriptions {
 
     /**
      * Returns the duration between two times, or empty if one of them is absent.
- *
- * @param optionalMillis whichever of the two times may be absent, which the cluster encodes as 0
+     *
+     * @param optionalMillis whichever of the two times may be absent, which the cluster encodes as
+     *     0
      */
     private static Optional<Duration> between(long fromMillis, long toMillis, long optionalMillis) {
         return optionalMillis == 0
@@ -75,10 +76,10 @@ public final class Descriptions {
 
     /** Returns the token's status, judged by the lock's oldest holder. */
     public static TokenStatus status(FencingToken token, Optional<LockInfo> holder) {
-if (holder.isEmpty() || token.compareTo(holder.get().token()) < 0) {
-return TokenStatus.STALE;
-}
-return token.compareTo(holder.get().lastToken()) <= 0
+        if (holder.isEmpty() || token.compareTo(holder.get().token()) < 0) {
+            return TokenStatus.STALE;
+        }
+        return token.compareTo(holder.get().lastToken()) <= 0
                 ? TokenStatus.CURRENT
                 : TokenStatus.UNKNOWN;
     }
@@ -90,8 +91,8 @@ return token.compareTo(holder.get().lastToken()) <= 0
         if (heldTokens.contains(token)) {
             return TokenStatus.CURRENT;
         }
-// The newest of several holders may release first, so for a shared lock even a token above
-// all listed ones is stale, provided that the list is complete.
+        // The newest of several holders may release first, so for a shared lock even a token above
+        // all listed ones is stale, provided that the list is complete.
         boolean isShared = lock.permits() > 1 || lock.holderCount() > 1;
         boolean hasEnded =
                 heldTokens.isEmpty()

@@ -141,8 +141,8 @@ public final class Errors {
     }
 
     /**
-     * Returns the exception for a call that failed inside the client. Anything that the call acquired has been
-     * released.
+     * Returns the exception for a call that failed inside the client. Anything that the call
+     * acquired has been released.
      */
     public static IllegalStateException internalError(Throwable cause) {
         return new IllegalStateException(
@@ -192,7 +192,8 @@ public final class Errors {
                                 .formatted(name));
     }
 
-    public static ClusterUnavailableException unavailable(Duration elapsedTime, String nodeFailures) {
+    public static ClusterUnavailableException unavailable(
+            Duration elapsedTime, String nodeFailures) {
         return ApiAccess.get().unavailable(SearchLog.noAnswer(elapsedTime, nodeFailures));
     }
 
@@ -218,8 +219,8 @@ public final class Errors {
             case WRONG_KIND -> RefusalCode.WRONG_KIND;
             case DEADLOCK -> RefusalCode.DEADLOCK;
             case UPGRADE_NOT_ALLOWED -> RefusalCode.UPGRADE_NOT_ALLOWED;
-// The client normally handles these codes internally. If one does reach this point,
-// the acquire has ended without obtaining the lock.
+            // The client normally handles these codes internally. If one does reach this point,
+            // the acquire has ended without obtaining the lock.
             case SESSION_EXPIRED,
                     NOT_AVAILABLE,
                     NOT_HOLDER,

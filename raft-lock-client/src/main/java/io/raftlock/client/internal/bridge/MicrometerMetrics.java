@@ -54,8 +54,8 @@ public final class MicrometerMetrics implements ClientMetrics {
 
     /**
      * Creates the metrics of one client.
- *
- * @param lockTag maps a lock name to the value of the {@code lock} tag
+     *
+     * @param lockTag maps a lock name to the value of the {@code lock} tag
      */
     private MicrometerMetrics(
             MeterRegistry registry, Function<? super String, String> lockTag, String client) {

@@ -39,8 +39,8 @@ public final class MicrometerTracing implements ClientTracing {
 
     @Override
     public Span startWait(LockRequest lock) {
-// Awaiting a latch is implemented as an acquire, but neither traces nor metrics report it
-// as one.
+        // Awaiting a latch is implemented as an acquire, but neither traces nor metrics report it
+        // as one.
         if (lock.mode().kind() == LockMode.Kind.LATCH) {
             return Span.NONE;
         }
@@ -74,8 +74,8 @@ public final class MicrometerTracing implements ClientTracing {
             if (scope != null) {
                 runSafely(scope::close);
             }
-// Restore the outer scope explicitly: a handler that throws would leave the inner
-// scope current on this pooled thread.
+            // Restore the outer scope explicitly: a handler that throws would leave the inner
+            // scope current on this pooled thread.
             runSafely(() -> registry.setCurrentObservationScope(outerScope));
         }
     }

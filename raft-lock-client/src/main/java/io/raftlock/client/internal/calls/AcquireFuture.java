@@ -13,7 +13,9 @@ import java.util.concurrent.TimeoutException;
  * not run, and the lock would leak. Intermediate stages are left alone, because their functions may
  * be running under the lock.
  *
- * <p>A thread that blocks on the acquire's own future runs the <i>completer</i>, the task that completes the future, itself. Relying on a callback thread could deadlock, because all callback threads may be blocked on such futures.
+ * <p>A thread that blocks on the acquire's own future runs the <i>completer</i>, the task that
+ * completes the future, itself. Relying on a callback thread could deadlock, because all callback
+ * threads may be blocked on such futures.
  */
 final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<T> {
     /** A no-op completer for derived stages, which a blocked thread must not complete itself. */
@@ -77,8 +79,8 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     private static void doNothing() {}
 
     /**
-     * Runs the completer unless the user has added dependents. Dependents must run on the callback executor,
-     * not on a thread that is waiting for something else.
+     * Runs the completer unless the user has added dependents. Dependents must run on the callback
+     * executor, not on a thread that is waiting for something else.
      */
     private void completeIfNoUserDependents(Runnable task) {
         if (getNumberOfDependents() <= INTERNAL_DEPENDENTS) {

@@ -29,8 +29,8 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     private volatile SessionKeeper keeper;
 
     /**
-     * The number of unfinished tasks passed to {@link #delayCloseUntil}. They may still need to take over detached holds. Any
-     * thread.
+     * The number of unfinished tasks passed to {@link #delayCloseUntil}. They may still need to
+     * take over detached holds. Any thread.
      */
     private final AtomicInteger unfinishedWork = new AtomicInteger();
 
@@ -104,7 +104,8 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     }
 
     /**
-     * Grants the lock locally, unless another owner in this client holds it, is waiting for it, or has lost it without noticing. In those cases the call fails.
+     * Grants the lock locally, unless another owner in this client holds it, is waiting for it, or
+     * has lost it without noticing. In those cases the call fails.
      */
     private void submitLocally(ClientSession currentSession, AcquireCall call) {
         if (currentSession.isUsing(call.name()) || localHolds.isReliedOn(call.name())) {
@@ -182,10 +183,11 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         localCalls.stream().filter(call -> !call.wasSent()).forEach(this::submit);
     }
 
-    /** Offers each waiting call to {@code tryFail}, and cancels the calls that were failed.
- *
- * @param tryFail decides whether to fail a call, and returns true if it has failed the call
-      */
+    /**
+     * Offers each waiting call to {@code tryFail}, and cancels the calls that were failed.
+     *
+     * @param tryFail decides whether to fail a call, and returns true if it has failed the call
+     */
     private void failWaiting(Predicate<AcquireCall> tryFail) {
         ClientSession currentSession = keeper.session();
         if (currentSession != null) {
@@ -215,10 +217,13 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         }
     }
 
-    /** Keeps reservations (detached holds) from being released when the session closes. Refuses all further acquires, and cancels those that are taking over a detached hold, so that the hold stays detached. Detaches in flight must also finish before the session closes.
- *
- * @return true once every such cancel and every detach has been answered
-      */
+    /**
+     * Keeps reservations (detached holds) from being released when the session closes. Refuses all
+     * further acquires, and cancels those that are taking over a detached hold, so that the hold
+     * stays detached. Detaches in flight must also finish before the session closes.
+     *
+     * @return true once every such cancel and every detach has been answered
+     */
     public boolean settleReservations() {
         stage = Stage.CLOSING;
         ClientSession currentSession = keeper.session();

@@ -25,10 +25,10 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * Submits acquires from the callers' threads to the loop, and cancels them. For use by any thread.
  *
- * <p>Callers could avoid waking the loop by updating the client's state themselves, but a stack overflow
- * halfway through would leave it inconsistent. The loop also wakes each blocked caller directly: if
- * callers woke each other, one that is starved of CPU time would delay the rest. Only a {@link
- * CachedLock} is acquired and released on the callers' threads.
+ * <p>Callers could avoid waking the loop by updating the client's state themselves, but a stack
+ * overflow halfway through would leave it inconsistent. The loop also wakes each blocked caller
+ * directly: if callers woke each other, one that is starved of CPU time would delay the rest. Only
+ * a {@link CachedLock} is acquired and released on the callers' threads.
  */
 final class AcquireSubmitter {
     private final ClientContext context;
@@ -46,10 +46,11 @@ final class AcquireSubmitter {
         openCalls = new OpenCalls(loop, context.metrics());
     }
 
-    /** Creates a call without submitting it.
- *
- * @param timeout the timeout for the loop to enforce, or null if the caller enforces it
-      */
+    /**
+     * Creates a call without submitting it.
+     *
+     * @param timeout the timeout for the loop to enforce, or null if the caller enforces it
+     */
     AcquireCall newCall(
             AcquireSpec spec,
             AcquireCall.WaitMode waitMode,
@@ -97,7 +98,8 @@ final class AcquireSubmitter {
     }
 
     /**
-     * Stops waiting for the call unless it already has a result, and releases anything that it acquired.
+     * Stops waiting for the call unless it already has a result, and releases anything that it
+     * acquired.
      *
      * @return false if the call already had a result
      */
@@ -119,7 +121,8 @@ final class AcquireSubmitter {
     }
 
     /**
-     * Returns the granted hold, or empty if there is none or its time limit has passed. A hold can end between the grant and the moment when the caller's thread receives it.
+     * Returns the granted hold, or empty if there is none or its time limit has passed. A hold can
+     * end between the grant and the moment when the caller's thread receives it.
      *
      * @throws SessionExpiredException if the session was lost in the meantime
      * @throws IllegalStateException if the client was closed in the meantime

@@ -40,7 +40,9 @@ public final class AsyncAcquires {
                         future,
                         grant ->
                                 grant.orElseThrow(
-                                        () -> AcquireSubmitter.expiredBeforeDelivery(spec.lock().name())));
+                                        () ->
+                                                AcquireSubmitter.expiredBeforeDelivery(
+                                                        spec.lock().name())));
         call.start(spec, WaitMode.UNLIMITED, null);
         return future;
     }
@@ -66,7 +68,10 @@ public final class AsyncAcquires {
         CompletableFuture<Void> unused = grant.releaseAsync();
     }
 
-    /** Connects a future with an acquire: the acquire's result completes the future, and completing the future first cancels the acquire. */
+    /**
+     * Connects a future with an acquire: the acquire's result completes the future, and completing
+     * the future first cancels the acquire.
+     */
     private final class AsyncCall<T> {
         private final AcquireFuture<T> future;
         private final Function<Optional<LockGrant>, T> toResult;
@@ -134,7 +139,8 @@ public final class AsyncAcquires {
                             : ClientMetrics.Outcome.ACQUIRED);
             if (grant.isEmpty()) {
                 future.complete(value);
-            } else if (!submitter.nesting()
+            } else if (!submitter
+                    .nesting()
                     .runNestedIn(promise.get().orElseThrow(), () -> future.complete(value))) {
                 // The user completed or cancelled the future first, so nobody gets the grant.
                 releaseUnwanted(grant.get());

@@ -30,7 +30,10 @@ public final class BlockingAcquires {
         this.holds = holds;
     }
 
-    /** Takes up a detached hold, making the caller its new owner. Returns empty if it has expired or was already taken up. */
+    /**
+     * Takes up a detached hold, making the caller its new owner. Returns empty if it has expired or
+     * was already taken up.
+     */
     public Optional<LockGrant> takeUp(AcquireSpec spec) {
         AcquireCall call = attemptOnce(spec);
         Optional<Hold> hold = receiveHold(call);
@@ -135,7 +138,8 @@ public final class BlockingAcquires {
     }
 
     private Hold requireHold(AcquireCall call) {
-        return receiveHold(call).orElseThrow(() -> AcquireSubmitter.expiredBeforeDelivery(call.name()));
+        return receiveHold(call)
+                .orElseThrow(() -> AcquireSubmitter.expiredBeforeDelivery(call.name()));
     }
 
     private AcquireCall submit(AcquireSpec spec, WaitMode waitMode) {

@@ -71,7 +71,10 @@ public final class HeldGrant implements LockGrant {
         return Duration.ofNanos(hold.leftNanos());
     }
 
-    /** Treats the lease as expired now, which ends the session as lost. Used by a holder that stops its work before the lease would run out. */
+    /**
+     * Treats the lease as expired now, which ends the session as lost. Used by a holder that stops
+     * its work before the lease would run out.
+     */
     public void giveUpLease() {
         calls.giveUpLease();
     }
@@ -114,7 +117,10 @@ public final class HeldGrant implements LockGrant {
         return hold.releaseRequested();
     }
 
-    /** Sets a task to run when the hold is lost or a forced release begins; see {@link Hold#whenRevoked}. */
+    /**
+     * Sets a task to run when the hold is lost or a forced release begins; see {@link
+     * Hold#whenRevoked}.
+     */
     public void whenRevoked(Runnable watcher) {
         hold.whenRevoked(watcher);
     }

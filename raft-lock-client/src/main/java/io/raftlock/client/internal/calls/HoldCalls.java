@@ -58,8 +58,8 @@ public final class HoldCalls {
     }
 
     /**
-     * Releases the hold and, unless the release is asynchronous or the lock stays cached, waits for the response or the end of
-     * the session.
+     * Releases the hold and, unless the release is asynchronous or the lock stays cached, waits for
+     * the response or the end of the session.
      *
      * @throws LockLostException if the hold had already ended
      */

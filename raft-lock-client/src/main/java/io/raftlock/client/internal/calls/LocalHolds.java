@@ -24,7 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The holds that this client has granted locally because the cluster was unreachable. They provide mutual exclusion only among this client's callers. Owned by the loop.
+ * The holds that this client has granted locally because the cluster was unreachable. They provide
+ * mutual exclusion only among this client's callers. Owned by the loop.
  */
 final class LocalHolds implements Lender {
     private static final int MIN_PRUNE_THRESHOLD = 100;
@@ -48,10 +49,11 @@ final class LocalHolds implements Lender {
      */
     private @Nullable AcquireCall callBeingGranted;
 
-    /** Creates an empty set of local holds.
- *
- * @param resubmit resubmits a call that has waited for a local hold
-      */
+    /**
+     * Creates an empty set of local holds.
+     *
+     * @param resubmit resubmits a call that has waited for a local hold
+     */
     LocalHolds(Loop loop, Callbacks callbacks, Consumer<AcquireCall> resubmit) {
         this.loop = loop;
         this.callbacks = callbacks;
@@ -75,7 +77,6 @@ final class LocalHolds implements Lender {
         return true;
     }
 
-    
     List<AcquireCall> waitingCalls() {
         return List.copyOf(waiters);
     }
@@ -89,7 +90,10 @@ final class LocalHolds implements Lender {
         return holds.isEmpty();
     }
 
-    /** Grants the lock. Requires that no thread of this client holds it, or has lost it without noticing. */
+    /**
+     * Grants the lock. Requires that no thread of this client holds it, or has lost it without
+     * noticing.
+     */
     void grant(AcquireCall call) {
         long maxHoldMillis = call.lock().maxHoldMillis();
         Long deadline =

@@ -11,14 +11,17 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tracks each thread's nested holds, so that the thread's further acquires can bypass queued lock sets that need a lock it already holds; see {@link ExtraTerm#NESTED_IN}. For use by any thread.
+ * Tracks each thread's nested holds, so that the thread's further acquires can bypass queued lock
+ * sets that need a lock it already holds; see {@link ExtraTerm#NESTED_IN}. For use by any thread.
  *
  * <p>A hold counts only while all enclosing holds last. A thread that keeps acquiring grants and
  * passing them on therefore cannot bypass a waiting lock set forever.
  */
 final class Nesting {
     /**
-     * Each thread's holds, outermost first. An entry is a {@link Hold} during {@link #runNestedIn}, and otherwise a {@link WeakReference} to one, because a thread may outlive the client and the application.
+     * Each thread's holds, outermost first. An entry is a {@link Hold} during {@link #runNestedIn},
+     * and otherwise a {@link WeakReference} to one, because a thread may outlive the client and the
+     * application.
      */
     private final ThreadLocal<List<Object>> stacks = ThreadLocal.withInitial(ArrayList::new);
 
@@ -46,7 +49,10 @@ final class Nesting {
         }
     }
 
-    /** Runs the dependent stages of an acquire's future, and treats any acquires that they make as nested in the given hold. */
+    /**
+     * Runs the dependent stages of an acquire's future, and treats any acquires that they make as
+     * nested in the given hold.
+     */
     boolean runNestedIn(Hold hold, BooleanSupplier dependents) {
         List<Object> stack = stacks.get();
 

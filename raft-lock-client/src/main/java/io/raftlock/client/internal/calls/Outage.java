@@ -26,10 +26,11 @@ final class Outage {
     private boolean isDeclared;
     private boolean hasRefused;
 
-    /** Creates a tracker with no outage in progress.
- *
- * @param tolerance how long an outage lasts before it is declared
-      */
+    /**
+     * Creates a tracker with no outage in progress.
+     *
+     * @param tolerance how long an outage lasts before it is declared
+     */
     Outage(Loop loop, Endpoints endpoints, Duration tolerance) {
         this.loop = loop;
         this.endpoints = endpoints;
@@ -74,7 +75,8 @@ final class Outage {
      * #hasRefused}.
      */
     boolean requiresLocalHold(AcquireCall call) {
-        boolean requiresLocalHold = isDeclared && call.spec().whenUnavailable() == UnavailablePolicy.LOCAL;
+        boolean requiresLocalHold =
+                isDeclared && call.spec().whenUnavailable() == UnavailablePolicy.LOCAL;
         hasRefused |= requiresLocalHold;
         return requiresLocalHold;
     }
@@ -99,7 +101,8 @@ final class Outage {
     }
 
     /**
-     * Whether a call was refused during this outage, in which case the client must keep trying to open a session, so that it notices when the outage ends.
+     * Whether a call was refused during this outage, in which case the client must keep trying to
+     * open a session, so that it notices when the outage ends.
      */
     boolean hasRefused() {
         return hasRefused;

@@ -29,7 +29,8 @@ import java.util.Objects;
  * @param handOff the limit on passing the cached lock among this client's callers; {@link
  *     HandOffLimit#NONE} unless the caller may wait in a queue inside the client
  * @param detached the {@link DetachedHold} to take over, or null for an ordinary acquire
- * @param inUse the cached locks that the owner is using, each identified by the request number of its acquire
+ * @param inUse the cached locks that the owner is using, each identified by the request number of
+ *     its acquire
  * @param readHold the read hold that the owner is upgrading, or null
  */
 public record AcquireSpec(
@@ -140,8 +141,9 @@ public record AcquireSpec(
     }
 
     /**
-     * Returns a copy that <i>takes up</i> a detached hold: the caller becomes its new owner. Only the cluster can grant such an acquire,
-     * so {@link UnavailablePolicy#LOCAL} is treated as {@link UnavailablePolicy#REFUSE}.
+     * Returns a copy that <i>takes up</i> a detached hold: the caller becomes its new owner. Only
+     * the cluster can grant such an acquire, so {@link UnavailablePolicy#LOCAL} is treated as
+     * {@link UnavailablePolicy#REFUSE}.
      */
     public AcquireSpec takingUp(DetachedHold hold) {
         boolean isLocal = whenUnavailable == UnavailablePolicy.LOCAL;
@@ -157,7 +159,11 @@ public record AcquireSpec(
                 readHold);
     }
 
-    /** Returns a <i>patient</i> copy: one that is expected to wait indefinitely, as an election candidate does, and so is exempt from wait metrics and long-wait warnings. The lock is not cached, and is released synchronously. */
+    /**
+     * Returns a <i>patient</i> copy: one that is expected to wait indefinitely, as an election
+     * candidate does, and so is exempt from wait metrics and long-wait warnings. The lock is not
+     * cached, and is released synchronously.
+     */
     public AcquireSpec patient() {
         return new AcquireSpec(
                 lock,

@@ -106,7 +106,10 @@ public final class CachedLock {
         return beginUseIf(() -> isFreeFor(spec, nowNanos), spec);
     }
 
-    /** Whether the first caller in the local queue may take the lock now. After a {@linkplain #recall recall}, the caller's hand-off limit applies. */
+    /**
+     * Whether the first caller in the local queue may take the lock now. After a {@linkplain
+     * #recall recall}, the caller's hand-off limit applies.
+     */
     public synchronized boolean mayHandOffTo(AcquireSpec spec, long nowNanos) {
         return isIdleAndCompatible(spec)
                 && (recalledNanos == null
@@ -114,8 +117,8 @@ public final class CachedLock {
     }
 
     /**
-     * Begins a use for a queued caller, after {@link #mayHandOffTo} has returned true. Returns null if no token is
-     * left. Loop thread.
+     * Begins a use for a queued caller, after {@link #mayHandOffTo} has returned true. Returns null
+     * if no token is left. Loop thread.
      */
     public @Nullable Hold handOff(AcquireSpec spec) {
         return beginUseIf(() -> isIdleAndCompatible(spec), spec);
@@ -194,8 +197,8 @@ public final class CachedLock {
     }
 
     /**
-     * Ends the current use and keeps the lock cached. Returns false if the lock must be released to the
-     * cluster instead.
+     * Ends the current use and keeps the lock cached. Returns false if the lock must be released to
+     * the cluster instead.
      */
     public boolean keep() {
         long now = loop.nanoTime();

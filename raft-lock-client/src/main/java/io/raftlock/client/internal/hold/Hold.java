@@ -52,8 +52,10 @@ public final class Hold {
     private final @Nullable CachedLock cached;
 
     private final Loop loop;
+
     /** The source of this hold: a session or, for a local hold, the client itself. */
     private final Lender lender;
+
     private final AtomicReference<State> state;
     private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
     private final CompletableFuture<String> releaseRequested = new CompletableFuture<>();
@@ -82,8 +84,8 @@ public final class Hold {
     private sealed interface State {
         /**
          * The hold is in effect.
- *
- * @param deadlineNanos when the hold expires, or null if it has no limit
+         *
+         * @param deadlineNanos when the hold expires, or null if it has no limit
          * @param expiryReason the loss reason to report at the deadline
          */
         record Held(@Nullable Long deadlineNanos, LossReason expiryReason) implements State {
@@ -94,16 +96,16 @@ public final class Hold {
 
         /**
          * The hold was released or lost.
- *
- * @param lost why the hold was lost, or null if its owner released it
+         *
+         * @param lost why the hold was lost, or null if its owner released it
          */
         record Ended(@Nullable LossReason lost) implements State {}
     }
 
     /**
      * Creates a hold that is not a use of a cached lock.
- *
- * @param number the request number of the acquire that was granted
+     *
+     * @param number the request number of the acquire that was granted
      * @param token null if only this client knows of the hold
      * @param deadlineNanos when its time limit is reached, or null if it has none
      */
@@ -192,7 +194,10 @@ public final class Hold {
         return asyncRelease;
     }
 
-    /** Removes a hold that was never delivered to an owner from the metrics, undoing {@link #measure}. */
+    /**
+     * Removes a hold that was never delivered to an owner from the metrics, undoing {@link
+     * #measure}.
+     */
     public void forget() {
         metrics.held(-1);
         metrics = ClientMetrics.NONE;
@@ -237,7 +242,9 @@ public final class Hold {
         return lock.names();
     }
 
-    /** Records that the holding thread has been told of the loss, and no longer relies on the hold. */
+    /**
+     * Records that the holding thread has been told of the loss, and no longer relies on the hold.
+     */
     public void markTold() {
         holder = null;
     }
@@ -256,7 +263,8 @@ public final class Hold {
     }
 
     /**
-     * Warns once about each hold that nobody can release any more. The lock stays held, because the work that it protects may be incomplete. Loop thread.
+     * Warns once about each hold that nobody can release any more. The lock stays held, because the
+     * work that it protects may be incomplete. Loop thread.
      */
     public static void warnOfAbandoned(Collection<Hold> holds) {
         holds.stream().filter(Hold::isAbandoned).limit(MAX_WARNINGS).forEach(Hold::warnAbandoned);
@@ -283,7 +291,10 @@ public final class Hold {
         return stateAt(now) instanceof State.Held && lender.isLeaseLive(now);
     }
 
-    /** Returns the time left until the hold ends unless the lease is renewed, or 0 if the hold has ended. */
+    /**
+     * Returns the time left until the hold ends unless the lease is renewed, or 0 if the hold has
+     * ended.
+     */
     public long leftNanos() {
         long now = loop.nanoTime();
         return leftNanos(stateAt(now), now);
@@ -397,7 +408,10 @@ public final class Hold {
         return false;
     }
 
-    /** Ends the hold as lost and reports the loss, unless the owner has already released it. Loop thread. */
+    /**
+     * Ends the hold as lost and reports the loss, unless the owner has already released it. Loop
+     * thread.
+     */
     public void lose(LossReason reason, Callbacks callbacks) {
         deadlineTimer.cancel();
         LossReason firstReason = end(new State.Ended(reason)).lost;
@@ -412,7 +426,9 @@ public final class Hold {
         callbacks.run(() -> lost.complete(reason));
     }
 
-    /** Completes {@link #lost} if the hold was lost. Works even if the loop is stalled. Any thread. */
+    /**
+     * Completes {@link #lost} if the hold was lost. Works even if the loop is stalled. Any thread.
+     */
     void reportIfLost(Callbacks callbacks) {
         LossReason reason = lossReason();
         LossReason firstReason = reason == null ? null : end(new State.Ended(reason)).lost;
@@ -465,7 +481,8 @@ public final class Hold {
     }
 
     /**
-     * Returns a held state that expires at the given deadline or, if earlier, at the end of any revocation grace period.
+     * Returns a held state that expires at the given deadline or, if earlier, at the end of any
+     * revocation grace period.
      */
     private State.Held heldUntil(@Nullable Long deadlineNanos) {
         Long forcedEnd = forcedEndNanos;

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import java.lang.ref.WeakReference;
 
 /**
- * The thread or the grant that can release a hold. The reference is weak, so that the client can detect when nobody can
- * release the hold any more.
+ * The thread or the grant that can release a hold. The reference is weak, so that the client can
+ * detect when nobody can release the hold any more.
  */
 public final class Holder extends WeakReference<Object> {
     /** The thread's name, or null if the holder is a grant. */

@@ -2,7 +2,10 @@ package io.raftlock.client.internal.hold;
 
 import io.raftlock.client.LossReason;
 
-/** The source that grants ("lends") a hold, and on whose lease the hold depends. This is a session or, for a hold granted locally during an outage, the client itself. */
+/**
+ * The source that grants ("lends") a hold, and on whose lease the hold depends. This is a session
+ * or, for a hold granted locally during an outage, the client itself.
+ */
 public interface Lender {
     /** Whether the lease is still valid, so that the holds can be trusted. Any thread. */
     boolean isLeaseLive(long nowNanos);

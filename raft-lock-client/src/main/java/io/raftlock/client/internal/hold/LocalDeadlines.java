@@ -4,11 +4,16 @@ package io.raftlock.client.internal.hold;
  * Converts deadlines on the cluster clock to this process's clock, erring on the early side. Owned
  * by the loop.
  *
- * <p>Suppose that a request is sent at local time {@code sent}, and its response carries the cluster time {@code clock}. Then the cluster clock read {@code clock} at {@code sent} or later. The cluster clock runs at most 1 %
- * faster than the local one, so it does not reach a deadline before {@code sent + 0.99 (deadline -
- * clock)}. Every response gives a valid lower bound, so the greatest one is used: {@code offsetNanos} is the greatest {@code sent - 0.99 clock} seen.
+ * <p>Suppose that a request is sent at local time {@code sent}, and its response carries the
+ * cluster time {@code clock}. Then the cluster clock read {@code clock} at {@code sent} or later.
+ * The cluster clock runs at most 1 % faster than the local one, so it does not reach a deadline
+ * before {@code sent + 0.99 (deadline - clock)}. Every response gives a valid lower bound, so the
+ * greatest one is used: {@code offsetNanos} is the greatest {@code sent - 0.99 clock} seen.
  *
- * <p>If the leader's clock jumps forward or this process's clock stops, the stored offset yields deadlines that are too late. When a message reveals this, the offset is estimated from that message's arrival time. The estimate is too late by at most the message's delay, and is used until the next response.
+ * <p>If the leader's clock jumps forward or this process's clock stops, the stored offset yields
+ * deadlines that are too late. When a message reveals this, the offset is estimated from that
+ * message's arrival time. The estimate is too late by at most the message's delay, and is used
+ * until the next response.
  */
 public final class LocalDeadlines {
     /** Nanoseconds in a millisecond, less 1 % for the drift between the clocks. */

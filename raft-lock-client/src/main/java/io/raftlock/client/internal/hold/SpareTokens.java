@@ -48,7 +48,10 @@ public final class SpareTokens {
         return new FencingToken(next++);
     }
 
-    /** Marks a renewal as started if tokens are running low. Returns true, once per range, if the caller must request the next range. */
+    /**
+     * Marks a renewal as started if tokens are running low. Returns true, once per range, if the
+     * caller must request the next range.
+     */
     boolean startRenewal() {
         boolean isDue = remainingCount < RENEWAL_THRESHOLD && nextRange == null && !isRenewing;
         isRenewing |= isDue;

@@ -10,8 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The holds whose owners have asked to be notified of a loss. The loop normally reports losses; this class is the fallback for a loop that is stalled or dead.
- * Any thread may add and remove holds; the {@link LossWatcher} checks them.
+ * The holds whose owners have asked to be notified of a loss. The loop normally reports losses;
+ * this class is the fallback for a loop that is stalled or dead. Any thread may add and remove
+ * holds; the {@link LossWatcher} checks them.
  */
 public final class WatchedHolds implements LossWatcher.Watch {
     /**

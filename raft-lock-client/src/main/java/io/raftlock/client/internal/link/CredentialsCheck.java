@@ -23,7 +23,10 @@ final class CredentialsCheck {
         this.login = login;
     }
 
-    /** Asks the leader whether it ignores the client's login or certificate, if the client has presented either. */
+    /**
+     * Asks the leader whether it ignores the client's login or certificate, if the client has
+     * presented either.
+     */
     void ask(NodeConnection leader) {
         if (login != null || leader.showsCertificate()) {
             leader.send(IgnoredCredentials.QUESTION, (answer, sentNanos) -> onResponse(answer));

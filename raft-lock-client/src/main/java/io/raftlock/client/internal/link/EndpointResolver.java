@@ -33,7 +33,8 @@ final class EndpointResolver {
     private static final int MAX_NAMES = 64;
 
     /**
-     * The number of case variants, which must be large enough that no variant is reused while it is still in Java's cache.
+     * The number of case variants, which must be large enough that no variant is reused while it is
+     * still in Java's cache.
      */
     private static final int CASE_VARIANTS = 64;
 

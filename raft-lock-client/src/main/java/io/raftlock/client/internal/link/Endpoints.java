@@ -26,8 +26,8 @@ public final class Endpoints {
     private static final int SKIPPED_ROUNDS_IF_FAILING = 3;
 
     /**
-     * The number of round-robin passes that skip a node if the member list suggests that it is gone or
-     * unreachable.
+     * The number of round-robin passes that skip a node if the member list suggests that it is gone
+     * or unreachable.
      */
     private static final int SKIPPED_ROUNDS_IF_UNREACHABLE = 7;
 
@@ -46,9 +46,11 @@ public final class Endpoints {
     private int frontPosition;
     private int alternativePosition;
 
-    /** The last failure at an address.
- *
- * @param isReachable whether the node responded, and was merely busy */
+    /**
+     * The last failure at an address.
+     *
+     * @param isReachable whether the node responded, and was merely busy
+     */
     private record Failure(String reason, boolean isReachable, long whenNanos) {}
 
     private static final class Node {
@@ -122,14 +124,18 @@ public final class Endpoints {
         return fronts.get(frontPosition).address;
     }
 
-    /** Returns an address at which a different node may be reached, or null if there is none. This can be the given address itself, if it is a front. */
+    /**
+     * Returns an address at which a different node may be reached, or null if there is none. This
+     * can be the given address itself, if it is a front.
+     */
     @Nullable Address alternativeTo(Address address) {
         Node node = find(address);
         List<Node> others = nodes.stream().filter(hasAddress(address).negate()).toList();
         if (node != null && isFront(address) && (node.leadsToSeveralNodes || others.isEmpty())) {
             return address;
         }
-        List<Node> preferredNodes = others.stream().filter(other -> !other.isProbablyUnreachable).toList();
+        List<Node> preferredNodes =
+                others.stream().filter(other -> !other.isProbablyUnreachable).toList();
         List<Node> candidates = preferredNodes.isEmpty() ? others : preferredNodes;
         if (candidates.isEmpty()) {
             return null;
@@ -138,7 +144,10 @@ public final class Endpoints {
         return candidates.get(alternativePosition).address;
     }
 
-    /** Whether the address is a <i>front</i>: configured, but not known to be a member's own address, and so possibly a load balancer. */
+    /**
+     * Whether the address is a <i>front</i>: configured, but not known to be a member's own
+     * address, and so possibly a load balancer.
+     */
     boolean isFront(Address address) {
         Node node = find(address);
         return node != null && !node.isMember && isConfigured(address);
@@ -148,7 +157,10 @@ public final class Endpoints {
         return nodes.stream().limit(configuredCount).anyMatch(hasAddress(address));
     }
 
-    /** Whether {@code leader} may be reachable only through {@code address}, as when that address belongs to a load balancer. */
+    /**
+     * Whether {@code leader} may be reachable only through {@code address}, as when that address
+     * belongs to a load balancer.
+     */
     boolean mayBeBehind(Address leader, Address address) {
         Node node = find(address);
         return node != null
@@ -178,7 +190,9 @@ public final class Endpoints {
                         : "led to a follower, which names the leader at " + leader;
     }
 
-    /** Clears what {@link #recordMissedLeader} recorded, once the leader is found or there is none. */
+    /**
+     * Clears what {@link #recordMissedLeader} recorded, once the leader is found or there is none.
+     */
     void clearMissedLeaders() {
         nodes.forEach(node -> node.missedLeaderReason = null);
     }
@@ -212,7 +226,8 @@ public final class Endpoints {
     /**
      * Replaces the learned nodes with the cluster's members. Their addresses may be unreachable for
      * this client, for example from another network. The members are therefore preferred only if
-     * the reporting node was reached at one of their addresses; otherwise the other configured addresses are preferred.
+     * the reporting node was reached at one of their addresses; otherwise the other configured
+     * addresses are preferred.
      *
      * @param reporter the address at which the client has reached the reporting node
      */

@@ -19,7 +19,8 @@ final class IoThread {
     private static final long STOP_SECONDS = 2;
 
     /**
-     * The longest sleep of an idle loop. The limit is needed because a wake-up can fail on a full heap, after which Netty considers the loop awake and never wakes it again.
+     * The longest sleep of an idle loop. The limit is needed because a wake-up can fail on a full
+     * heap, after which Netty considers the loop awake and never wakes it again.
      */
     private static final long MAX_SLEEP_SECONDS = 1;
 
@@ -39,7 +40,10 @@ final class IoThread {
         }
     }
 
-    /** Creates an event loop. Netty 4.2 deprecates {@code NioEventLoopGroup}, but 4.1 lacks its replacement. */
+    /**
+     * Creates an event loop. Netty 4.2 deprecates {@code NioEventLoopGroup}, but 4.1 lacks its
+     * replacement.
+     */
     @SuppressWarnings("deprecation")
     private EventLoop newLoop() {
         return new NioEventLoopGroup(1, this::newThread).next();

@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * I/O threads that clients share. Each client is assigned one thread for its lifetime. Sharing lets a single wake-up handle the responses for several clients. The threads start with the first
+ * I/O threads that clients share. Each client is assigned one thread for its lifetime. Sharing lets
+ * a single wake-up handle the responses for several clients. The threads start with the first
  * client and end with the last. For use by any thread.
  */
 public final class IoThreads {

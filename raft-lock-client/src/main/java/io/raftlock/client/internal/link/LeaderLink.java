@@ -20,7 +20,10 @@ import java.util.random.RandomGenerator;
  * <p>A node that does not answer promptly may be dead or just far away. So the next node is tried
  * in parallel, and the first to answer is used.
  *
- * <p>If the leader's connection breaks, the link first reconnects to the same node, since the connection may merely have been reset. If that fails, the leader has probably crashed and an election is under way. The link then stays connected to the next node, which announces the successor as soon as there is one.
+ * <p>If the leader's connection breaks, the link first reconnects to the same node, since the
+ * connection may merely have been reset. If that fails, the leader has probably crashed and an
+ * election is under way. The link then stays connected to the next node, which announces the
+ * successor as soon as there is one.
  *
  * <p>If the leader stops responding, a {@link SuccessorWatch} watches for the next leader.
  *
@@ -46,9 +49,11 @@ public final class LeaderLink {
     private static final int MAX_HINTS_IN_A_ROW = 2;
 
     /**
-     * How long to wait for a node to announce or become the next leader. Waiting can be faster than searching: a leader that steps down soon learns of its successor.
- *
- * <p>Applies to a former leader, a reported leader, and the node that is tried after a leader has crashed.
+     * How long to wait for a node to announce or become the next leader. Waiting can be faster than
+     * searching: a leader that steps down soon learns of its successor.
+     *
+     * <p>Applies to a former leader, a reported leader, and the node that is tried after a leader
+     * has crashed.
      */
     private static final long SUCCESSOR_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
@@ -253,7 +258,9 @@ public final class LeaderLink {
     }
 
     /**
-     * Uses the first node to answer, and drops the others. If the winner may be a load balancer, a pending attempt to reach a reported leader is kept, because a balancer answers sooner than a distant leader.
+     * Uses the first node to answer, and drops the others. If the winner may be a load balancer, a
+     * pending attempt to reach a reported leader is kept, because a balancer answers sooner than a
+     * distant leader.
      */
     private void adopt(Attempt winner) {
         boolean wasUp = isUp();
@@ -334,7 +341,9 @@ public final class LeaderLink {
         return !closed && currentAttempt == null && pauseTimer == null;
     }
 
-    /** Disconnects from the node, and continues the search, with the hinted leader if there is one. */
+    /**
+     * Disconnects from the node, and continues the search, with the hinted leader if there is one.
+     */
     private void leave(Attempt attempt, String reason, @Nullable Address hint) {
         if (!disconnect(attempt, reason)) {
             return;
@@ -401,9 +410,12 @@ public final class LeaderLink {
         private final NodeConnection connection = new NodeConnection(loop, settings, this);
         private Loop.Timer leaderTimer = Loop.Timer.NONE;
         private String nodeId = "";
+
         /** Whether the node was ever slow enough to start the {@link SuccessorWatch}. */
         private boolean wasSlow;
+
         private boolean isUp;
+
         /** Whether requests are suspended until the node announces a leader. */
         private boolean awaitsLeader;
 
@@ -468,7 +480,8 @@ public final class LeaderLink {
         }
 
         /**
-         * Resends the requests, because the announced leader may be this very node, which the client reached at a different address.
+         * Resends the requests, because the announced leader may be this very node, which the
+         * client reached at a different address.
          */
         private void resendRequests() {
             if (!awaitsLeader) {
@@ -555,7 +568,10 @@ public final class LeaderLink {
             return isConfirmedLeader && !awaitsLeader && connection.isBroken();
         }
 
-        /** Whether this was a failed reconnect to the previous leader, which suggests that it has crashed. */
+        /**
+         * Whether this was a failed reconnect to the previous leader, which suggests that it has
+         * crashed.
+         */
         boolean indicatesCrash() {
             return trigger == Trigger.PREVIOUS_LEADER
                     && !isUp

@@ -10,7 +10,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The production {@link Loop}, which runs on a Netty thread that may be shared with other clients. */
+/**
+ * The production {@link Loop}, which runs on a Netty thread that may be shared with other clients.
+ */
 public final class NettyLoop implements Loop {
     private static final ClientLog LOG = new ClientLog(NettyLoop.class);
 
@@ -71,7 +73,8 @@ public final class NettyLoop implements Loop {
     @Override
     public Timer schedule(Runnable task, long delayNanos) {
         EventLoop schedulingThread = thread;
-        Future<?> future = schedulingThread.schedule(() -> runLogged(task), delayNanos, TimeUnit.NANOSECONDS);
+        Future<?> future =
+                schedulingThread.schedule(() -> runLogged(task), delayNanos, TimeUnit.NANOSECONDS);
         return () -> {
             if (schedulingThread == thread) {
                 future.cancel(false);

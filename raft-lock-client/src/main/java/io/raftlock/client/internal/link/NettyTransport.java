@@ -27,7 +27,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A {@link Transport} over TCP. If a host name has several IP addresses, they are tried in turn. */
+/**
+ * A {@link Transport} over TCP. If a host name has several IP addresses, they are tried in turn.
+ */
 public final class NettyTransport implements Transport {
     private static final ClientLog LOG = new ClientLog(NettyTransport.class);
 
@@ -49,18 +51,19 @@ public final class NettyTransport implements Transport {
     private EndpointResolver resolver;
     private final @Nullable Reloaded<TlsClient> tls;
 
-    /** Creates a transport that uses the system's name service and sockets.
- *
- * @param tls null for connections that are not encrypted
-      */
+    /**
+     * Creates a transport that uses the system's name service and sockets.
+     *
+     * @param tls null for connections that are not encrypted
+     */
     public NettyTransport(NettyLoop loop, String threadName, @Nullable Reloaded<TlsClient> tls) {
         this(loop, threadName, tls, InetAddress::getAllByName, NioSocketChannel::new);
     }
 
     /**
      * Creates a transport with the given name service and socket factory.
- *
- * @param sockets creates a socket for each connection; may throw if the system has none left
+     *
+     * @param sockets creates a socket for each connection; may throw if the system has none left
      */
     NettyTransport(
             NettyLoop loop,

@@ -23,14 +23,17 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeConnection implements Transport.Listener {
     /**
-     * A node that is not connected within this time is <i>late</i>. The time suffices to resolve the
-     * name of a nearby node and to connect to it.
+     * A node that is not connected within this time is <i>late</i>. The time suffices to resolve
+     * the name of a nearby node and to connect to it.
      */
     private static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** The extra time that a late node gets before the connection fails, since it may just be far away. */
+    /**
+     * The extra time that a late node gets before the connection fails, since it may just be far
+     * away.
+     */
     private static final long LATE_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
@@ -50,7 +53,10 @@ final class NodeConnection implements Transport.Listener {
      */
     private static final long TRY_ACQUIRE_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
 
-    /** A node is reported as slow after this long without a response, or after four round trips if that is longer. */
+    /**
+     * A node is reported as slow after this long without a response, or after four round trips if
+     * that is longer.
+     */
     private static final long SLOW_THRESHOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
     private static final int SLOW_ROUND_TRIPS = 4;
@@ -163,7 +169,9 @@ final class NodeConnection implements Transport.Listener {
         isHandshakeDone = true;
         handshakeDoneNanos = loop.nanoTime();
         long distantSilenceNanos =
-                Math.min(LONGEST_SILENCE_NANOS, SILENCE_ROUND_TRIPS * (handshakeDoneNanos - sentNanos));
+                Math.min(
+                        LONGEST_SILENCE_NANOS,
+                        SILENCE_ROUND_TRIPS * (handshakeDoneNanos - sentNanos));
         silenceNanos = Math.max(silenceNanos, distantSilenceNanos);
         owner.onHandshakeDone(welcome.nodeId());
     }
@@ -304,7 +312,8 @@ final class NodeConnection implements Transport.Listener {
     }
 
     private long slowThresholdNanos() {
-        return Math.min(silenceNanos, Math.max(SLOW_THRESHOLD_NANOS, SLOW_ROUND_TRIPS * roundTripNanos));
+        return Math.min(
+                silenceNanos, Math.max(SLOW_THRESHOLD_NANOS, SLOW_ROUND_TRIPS * roundTripNanos));
     }
 
     private void scheduleSilenceCheck(long delayNanos) {
@@ -315,7 +324,10 @@ final class NodeConnection implements Transport.Listener {
 
     /** Returns how much longer the node may be silent before this call is overdue. */
     private long dueInNanos(Call call, long now) {
-        long allowedNanos = call.isTryAcquire ? Math.max(silenceNanos, TRY_ACQUIRE_SILENCE_NANOS) : silenceNanos;
+        long allowedNanos =
+                call.isTryAcquire
+                        ? Math.max(silenceNanos, TRY_ACQUIRE_SILENCE_NANOS)
+                        : silenceNanos;
         return allowedNanos - Math.min(now - silentSinceNanos, now - call.sentNanos);
     }
 
@@ -333,7 +345,9 @@ final class NodeConnection implements Transport.Listener {
         if (remainingNanos > 0) {
             long untilSlowNanos = slowThresholdNanos() - (now - silentSinceNanos);
             scheduleSilenceCheck(
-                    Math.min(remainingNanos, untilSlowNanos > 0 ? untilSlowNanos : slowThresholdNanos()));
+                    Math.min(
+                            remainingNanos,
+                            untilSlowNanos > 0 ? untilSlowNanos : slowThresholdNanos()));
             if (untilSlowNanos <= 0 && now - dueNanos <= LATE_TIMER_NANOS) {
                 owner.onSlowResponses();
             }

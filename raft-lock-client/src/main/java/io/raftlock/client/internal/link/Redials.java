@@ -57,7 +57,8 @@ final class Redials {
     }
 
     /**
-     * Records that the connection to the leader broke. Followers will probably keep reporting that leader for a while.
+     * Records that the connection to the leader broke. Followers will probably keep reporting that
+     * leader for a while.
      */
     void leaderLost(long nowNanos) {
         mayBeElecting = true;
@@ -67,7 +68,8 @@ final class Redials {
 
     /** Records that a node reported a leader whose advertised address is unreachable. */
     void onLeaderReported(Address leader, long nowNanos) {
-        byLeader.values().removeIf(series -> nowNanos - series.lastReportedNanos > SERIES_EXPIRY_NANOS);
+        byLeader.values()
+                .removeIf(series -> nowNanos - series.lastReportedNanos > SERIES_EXPIRY_NANOS);
         currentSeries = null;
         if (isProbablyDead(leader, nowNanos)) {
             return;
@@ -79,12 +81,17 @@ final class Redials {
         }
     }
 
-    /** Whether the reported leader is probably the one that was just lost. The first address that is reported after a loss is assumed to be the lost leader's. */
+    /**
+     * Whether the reported leader is probably the one that was just lost. The first address that is
+     * reported after a loss is assumed to be the lost leader's.
+     */
     private boolean isProbablyDead(Address leader, long nowNanos) {
         if (lostLeader == null) {
             lostLeader = leader;
         }
-        return mayBeElecting && nowNanos - leaderLostNanos < ELECTION_NANOS && leader.equals(lostLeader);
+        return mayBeElecting
+                && nowNanos - leaderLostNanos < ELECTION_NANOS
+                && leader.equals(lostLeader);
     }
 
     /**

@@ -26,7 +26,11 @@ public final class SearchLog {
         this.endpoints = endpoints;
     }
 
-    /** Records that the client disconnected from a node or was refused by it. A failure that comes a minute or more after the previous one starts a new search: an idle client stays with any node that responds, so its last search may have ended without a call to {@link #leaderFound}. */
+    /**
+     * Records that the client disconnected from a node or was refused by it. A failure that comes a
+     * minute or more after the previous one starts a new search: an idle client stays with any node
+     * that responds, so its last search may have ended without a call to {@link #leaderFound}.
+     */
     void recordFailure(long nowNanos) {
         boolean isSameSearch = isSearching && nowNanos - lastFailureNanos < WARNING_INTERVAL_NANOS;
         lastFailureNanos = nowNanos;

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Connects to a second node while the leader is unusually slow to respond, to learn
- * of a successor as soon as one is elected. A dead host or a partition closes no connection, and
- * looks just like a slow leader. Owned by the loop.
+ * Connects to a second node while the leader is unusually slow to respond, to learn of a successor
+ * as soon as one is elected. A dead host or a partition closes no connection, and looks just like a
+ * slow leader. Owned by the loop.
  *
  * <p>An overloaded leader makes all clients do this at once. Each client therefore has at most one
  * extra connection, keeps it while the leader stays slow, and backs off if the connection fails.
@@ -65,7 +65,9 @@ final class SuccessorWatch {
         nextConnectNanos = loop.nanoTime();
     }
 
-    /** Opens or keeps the connection to a second node. Called repeatedly while the leader is slow. */
+    /**
+     * Opens or keeps the connection to a second node. Called repeatedly while the leader is slow.
+     */
     void onLeaderSlow(Address leader, String leaderId) {
         lingerTimer.cancel();
         lingerTimer = loop.schedule(this::stop, LINGER_NANOS);

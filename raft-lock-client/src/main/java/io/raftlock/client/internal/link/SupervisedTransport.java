@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The connections of one {@linkplain SupervisedLoop.Generation generation} of a client, that is, of its life between two internal failures. They stop sending and receiving at the next such failure. Owned by the loop.
+ * The connections of one {@linkplain SupervisedLoop.Generation generation} of a client, that is, of
+ * its life between two internal failures. They stop sending and receiving at the next such failure.
+ * Owned by the loop.
  */
 public final class SupervisedTransport implements Transport {
     private final Transport transport;

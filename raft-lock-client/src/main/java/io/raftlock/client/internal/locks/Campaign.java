@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A candidate that waits for the election's lock, and leads for one {@link Term} each time it acquires
- * the lock. The candidate has its own thread, so that no other callback can delay an election or a
- * revocation. Other threads may query its state and make it resign.
+ * A candidate that waits for the election's lock, and leads for one {@link Term} each time it
+ * acquires the lock. The candidate has its own thread, so that no other callback can delay an
+ * election or a revocation. Other threads may query its state and make it resign.
  */
 final class Campaign implements Candidate, Runnable {
     private static final ClientLog LOG = new ClientLog(Campaign.class);
@@ -62,8 +62,8 @@ final class Campaign implements Candidate, Runnable {
                 try {
                     campaign();
                 } catch (VirtualMachineError | LinkageError failure) {
-// The lock may be held with nobody left to release it. Restart the client, so
-// that its session expires and frees the lock.
+                    // The lock may be held with nobody left to release it. Restart the client, so
+                    // that its session expires and frees the lock.
                     loop.generation().fail(failure);
                     loop.park(this, RETRY_DELAY_NANOS);
                 }

@@ -86,7 +86,12 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
                         lockName,
                         (session, requestNumber, answeredUpTo) ->
                                 new Request.CountDown(
-                                        session, requestNumber, answeredUpTo, lockName, count, amount));
+                                        session,
+                                        requestNumber,
+                                        answeredUpTo,
+                                        lockName,
+                                        count,
+                                        amount));
         return ((Response.Counted) response).remaining();
     }
 
@@ -133,7 +138,9 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
     }
 
     /**
-     * Rethrows the refusal, unless a limit caused it and the latch is open. A quota or the memory limit can make the cluster refuse a waiter, but the caller has no need to wait for an open latch.
+     * Rethrows the refusal, unless a limit caused it and the latch is open. A quota or the memory
+     * limit can make the cluster refuse a waiter, but the caller has no need to wait for an open
+     * latch.
      */
     private void rethrowUnlessOpen(LockRefusedException refused) {
         if (refused.code() != RefusalCode.LIMIT_REACHED || remaining() > 0) {

@@ -44,8 +44,8 @@ final class ClusterLock implements DistributedLock {
 
     /**
      * Creates a handle.
- *
- * @param threadOwners each thread's holds in this client
+     *
+     * @param threadOwners each thread's holds in this client
      * @param ownerNumbers the last owner number assigned to a thread or a grant
      */
     ClusterLock(
@@ -150,7 +150,11 @@ final class ClusterLock implements DistributedLock {
         return acquire(options, UnaryOperator.identity());
     }
 
-    /** Acquires the lock for an election candidate. The acquire is marked as {@linkplain AcquireSpec#patient patient}, which means that it may wait for as long as the application runs. */
+    /**
+     * Acquires the lock for an election candidate. The acquire is marked as {@linkplain
+     * AcquireSpec#patient patient}, which means that it may wait for as long as the application
+     * runs.
+     */
     HeldGrant acquireAsCandidate(AcquireOptions options) {
         return acquire(options, AcquireSpec::patient);
     }
@@ -240,7 +244,8 @@ final class ClusterLock implements DistributedLock {
                             owner.isIdle()
                                     ? spec
                                     : spec.whileHolding(
-                                            owner.cachedAcquireNumbers(), owner.readHoldUpgradedBy(key)),
+                                            owner.cachedAcquireNumbers(),
+                                            owner.readHoldUpgradedBy(key)),
                             attempt);
             hold.ifPresent(acquired -> owner.addHold(key, acquired));
             return hold.isPresent();
@@ -273,8 +278,8 @@ final class ClusterLock implements DistributedLock {
     }
 
     /**
-     * Makes a blocking attempt within a trace span. A patient attempt (that of an election candidate) is not traced,
-     * because it may never end.
+     * Makes a blocking attempt within a trace span. A patient attempt (that of an election
+     * candidate) is not traced, because it may never end.
      */
     private <X extends Exception> Optional<Hold> acquireTraced(AcquireSpec spec, Attempt<X> attempt)
             throws X {
@@ -335,7 +340,7 @@ final class ClusterLock implements DistributedLock {
 
     @Override
     public boolean equals(@Nullable Object other) {
-// Each client has one ownerNumbers counter, which therefore identifies the client.
+        // Each client has one ownerNumbers counter, which therefore identifies the client.
         return other instanceof ClusterLock lock
                 && key.equals(lock.key)
                 && ownerNumbers == lock.ownerNumbers;

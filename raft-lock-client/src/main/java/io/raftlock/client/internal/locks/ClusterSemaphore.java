@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A handle to a semaphore in the cluster.
  *
- * @param lockFactory any lock of the same client, used only to create a lock handle for each requested number of permits
+ * @param lockFactory any lock of the same client, used only to create a lock handle for each
+ *     requested number of permits
  */
 record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock lockFactory)
         implements DistributedSemaphore {
@@ -119,7 +120,9 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
     }
 
     /**
-     * Returns the number of permits stored by a resize, or else the declared number. The cluster lists stored entries by prefix, in name order. An exact match sorts first, so the first page is enough.
+     * Returns the number of permits stored by a resize, or else the declared number. The cluster
+     * lists stored entries by prefix, in name order. An exact match sorts first, so the first page
+     * is enough.
      */
     private int permitsWhileUnused() {
         Request request = new Request.ListStored("", lockName.value(), "", 1);

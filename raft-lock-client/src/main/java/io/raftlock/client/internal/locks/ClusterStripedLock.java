@@ -22,7 +22,8 @@ public record ClusterStripedLock(String name, int stripes, ClusterLock sibling)
         Objects.requireNonNull(key, "key");
         CRC32 hash = new CRC32();
         hash.update(key.getBytes(StandardCharsets.UTF_8));
-        return sibling.newHandle(new LockName(nameOf(name, hash.getValue() % stripes)), LockMode.MUTEX);
+        return sibling.newHandle(
+                new LockName(nameOf(name, hash.getValue() % stripes)), LockMode.MUTEX);
     }
 
     public static String nameOf(String name, long stripe) {

@@ -93,6 +93,9 @@ public final class Elections {
     }
 
     private synchronized List<CompletableFuture<Void>> terminations() {
-        return campaigns.stream().map(Campaign::awaitableTermination).flatMap(Optional::stream).toList();
+        return campaigns.stream()
+                .map(Campaign::awaitableTermination)
+                .flatMap(Optional::stream)
+                .toList();
     }
 }

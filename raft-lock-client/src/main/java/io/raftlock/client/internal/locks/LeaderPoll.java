@@ -57,8 +57,8 @@ final class LeaderPoll implements LeaderElection.Observation {
      */
     void schedulePoll(long delayNanos) {
         DescribeCalls.DescribeCall<LockInfo> call = DescribeCalls.holder(name, new Query().promise);
-// Register the call before the delay starts. A client restart discards timers, but fails
-// registered calls, and that failure schedules the next poll.
+        // Register the call before the delay starts. A client restart discards timers, but fails
+        // registered calls, and that failure schedules the next poll.
         call.begin(loop, () -> loop.schedule(() -> poll(call), delayNanos));
     }
 
@@ -70,7 +70,7 @@ final class LeaderPoll implements LeaderElection.Observation {
         }
     }
 
-/** Receives the result of one poll. */
+    /** Receives the result of one poll. */
     private final class Query {
         private final CallPromise<Optional<LockInfo>> promise =
                 CallPromise.withCallback(this::onResult);

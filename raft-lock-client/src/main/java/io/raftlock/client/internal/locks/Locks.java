@@ -66,7 +66,10 @@ public final class Locks {
         return new ClusterElection(name, lock(name, LockMode.MUTEX), calls.queries(), elections);
     }
 
-/** Takes up a {@link DetachedHold}: claims the reserved lock for this client. Returns empty if the reservation has expired or was already claimed. */
+    /**
+     * Takes up a {@link DetachedHold}: claims the reserved lock for this client. Returns empty if
+     * the reservation has expired or was already claimed.
+     */
     public Optional<LockGrant> takeUp(LockName name, DetachedHold hold, AcquireOptions options) {
         Objects.requireNonNull(options, "options");
         AcquireSpec spec =

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.WeakHashMap;
 
 /**
- * Counts the {@code unlock} calls that threads still owe for locks already reported as lost. A thread <em>owes</em> one call for each {@code lock} call that it has not yet matched. These unlocks release nothing, and throw with the loss reason stored here. The counts are kept in the
+ * Counts the {@code unlock} calls that threads still owe for locks already reported as lost. A
+ * thread <em>owes</em> one call for each {@code lock} call that it has not yet matched. These
+ * unlocks release nothing, and throw with the loss reason stored here. The counts are kept in the
  * client, not in thread-locals, because many threads never make these calls and a thread may
  * outlive the client. For use by any thread.
  */
@@ -34,15 +36,20 @@ final class OwedUnlocks {
         }
     }
 
-    /** Adds unlocks that the calling thread owes for a lock. The reason replaces any earlier one. */
+    /**
+     * Adds unlocks that the calling thread owes for a lock. The reason replaces any earlier one.
+     */
     synchronized void add(LockKey lock, int unlockCount, LossReason reason) {
         if (unlockCount > 0) {
             LostHolds lostHolds =
-                    lostHoldsByThread.computeIfAbsent(Thread.currentThread(), thread -> new LostHolds());
+                    lostHoldsByThread.computeIfAbsent(
+                            Thread.currentThread(), thread -> new LostHolds());
             LostHold previous = lostHolds.remove(lock);
             lostHolds.put(
                     lock,
-                    new LostHold(previous == null ? unlockCount : previous.unlockCount + unlockCount, reason));
+                    new LostHold(
+                            previous == null ? unlockCount : previous.unlockCount + unlockCount,
+                            reason));
         }
     }
 

@@ -19,7 +19,10 @@ sealed interface Role {
      */
     long serve(Term term, String electionName, Loop loop);
 
-    /** Leads until the candidate resigns or its leadership is revoked, and notifies a listener when the term starts and ends. */
+    /**
+     * Leads until the candidate resigns or its leadership is revoked, and notifies a listener when
+     * the term starts and ends.
+     */
     record ListenerRole(LeaderListener listener) implements Role {
         private static final ClientLog LOG = new ClientLog(Campaign.class);
 
@@ -47,7 +50,9 @@ sealed interface Role {
                 listener.onRevoked();
             } catch (Throwable thrown) {
                 LOG.warn(
-                        "onRevoked of a candidate for \"{}\" threw an exception", electionName, thrown);
+                        "onRevoked of a candidate for \"{}\" threw an exception",
+                        electionName,
+                        thrown);
             }
         }
     }

@@ -62,8 +62,8 @@ final class Term implements LossWatcher.Watch {
     }
 
     /**
-     * Interrupts the worker once the hold has expired. This is a fallback for {@link #end}, which may fail to interrupt if
-     * the loop is stuck or dead, or threads or memory have run out.
+     * Interrupts the worker once the hold has expired. This is a fallback for {@link #end}, which
+     * may fail to interrupt if the loop is stuck or dead, or threads or memory have run out.
      */
     @Override
     public long check() {
@@ -115,8 +115,8 @@ final class Term implements LossWatcher.Watch {
     }
 
     /**
-     * Waits until the term is over. The waiting thread checks the hold's remaining time on its own, so that a stuck event loop cannot prolong
-     * the wait.
+     * Waits until the term is over. The waiting thread checks the hold's remaining time on its own,
+     * so that a stuck event loop cannot prolong the wait.
      */
     void awaitEnd() {
         while (!isOver()) {

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One thread's holds in one client, including lost holds whose loss has not been reported to the thread yet.
- * Confined to that thread.
+ * One thread's holds in one client, including lost holds whose loss has not been reported to the
+ * thread yet. Confined to that thread.
  */
 final class ThreadOwner {
     private final long number;
@@ -48,8 +48,8 @@ final class ThreadOwner {
 
     /**
      * Creates the state of one thread.
- *
- * @param number unique among the owners of the client
+     *
+     * @param number unique among the owners of the client
      * @param owedUnlocks shared by all threads of the client
      */
     private ThreadOwner(long number, OwedUnlocks owedUnlocks) {
@@ -59,9 +59,9 @@ final class ThreadOwner {
 
     /** Returns a thread-local that creates each thread's owner, numbered by the counter. */
     static ThreadLocal<ThreadOwner> perThread(AtomicLong counter) {
-// The number has its own thread-local, so that a thread that holds nothing can keep it
-// without retaining any object of this library. The thread may outlive the client and the
-// application.
+        // The number has its own thread-local, so that a thread that holds nothing can keep it
+        // without retaining any object of this library. The thread may outlive the client and the
+        // application.
         ThreadLocal<Long> numbers = ThreadLocal.withInitial(counter::incrementAndGet);
         OwedUnlocks owedUnlocks = new OwedUnlocks();
         return ThreadLocal.withInitial(() -> new ThreadOwner(numbers.get(), owedUnlocks));
@@ -81,7 +81,8 @@ final class ThreadOwner {
      * acquired.
      *
      * @throws LockLostException if this thread has lost the lock and the loss has not been reported
-     *     yet. Silently reacquiring would hide the loss from the outer block that relies on the hold
+     *     yet. Silently reacquiring would hide the loss from the outer block that relies on the
+     *     hold
      */
     boolean reenter(LockKey lock) {
         LockLostException loss = takeUnreportedLoss(lock);
@@ -112,8 +113,8 @@ final class ThreadOwner {
             return null;
         }
         markLossReported(lock, entry.holdCount, loss);
-// If the client was closed, let the acquire proceed and fail with the same exception that
-// any other thread would get.
+        // If the client was closed, let the acquire proceed and fail with the same exception that
+        // any other thread would get.
         return loss == LossReason.CLIENT_CLOSED ? null : entry.hold.lostException(loss);
     }
 
@@ -141,7 +142,8 @@ final class ThreadOwner {
             return;
         }
         for (LockName name : requestedLock.names()) {
-            LockKey heldLock = lockSetsByMember.getOrDefault(name, new LockKey(name, LockMode.MUTEX));
+            LockKey heldLock =
+                    lockSetsByMember.getOrDefault(name, new LockKey(name, LockMode.MUTEX));
             LockLostException loss = takeUnreportedLoss(heldLock);
             if (loss != null) {
                 throw loss;
@@ -161,12 +163,18 @@ final class ThreadOwner {
         return readEntry == null ? null : readEntry.hold;
     }
 
-    /** Marks a loss of the read hold as reported, since the failed upgrade throws a {@link LockLostException}. */
+    /**
+     * Marks a loss of the read hold as reported, since the failed upgrade throws a {@link
+     * LockLostException}.
+     */
     void upgradeFailed(LockKey requestedLock) {
         LockLostException unused = takeUnreportedLoss(requestedLock.counterpart());
     }
 
-    /** Returns, for each cached lock that this thread holds, the request number of the acquire that obtained it from the cluster. */
+    /**
+     * Returns, for each cached lock that this thread holds, the request number of the acquire that
+     * obtained it from the cluster.
+     */
     List<Long> cachedAcquireNumbers() {
         if (cachedLocks.isEmpty()) {
             return List.of();

@@ -1,5 +1,6 @@
 /**
- * Implements the API's locks, semaphores, latches and elections, and tracks each thread's reentrant holds.
+ * Implements the API's locks, semaphores, latches and elections, and tracks each thread's reentrant
+ * holds.
  */
 @NullMarked
 package io.raftlock.client.internal.locks;

@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * One call that acquires a lock. Owned by the loop, but any thread may {@linkplain #giveUp give up} waiting for it. Its promise
- * completes with the hold, or empty if the lock was not available.
+ * One call that acquires a lock. Owned by the loop, but any thread may {@linkplain #giveUp give up}
+ * waiting for it. Its promise completes with the hold, or empty if the lock was not available.
  */
 public final class AcquireCall extends NumberedRequest {
     private final AcquireSpec spec;
@@ -38,8 +38,12 @@ public final class AcquireCall extends NumberedRequest {
     private final @Nullable Timeout timeout;
     private Loop.Timer timer = Loop.Timer.NONE;
     private Runnable onTimeout = () -> {};
-    /** Whether the timeout has passed but the call still awaits a response; see {@link #timedOut}. */
+
+    /**
+     * Whether the timeout has passed but the call still awaits a response; see {@link #timedOut}.
+     */
     private boolean isInResponseGracePeriod;
+
     private Stage stage = Stage.REQUESTED;
     private @Nullable CancelCall cancel;
     private int resubmissions;
@@ -94,7 +98,10 @@ public final class AcquireCall extends NumberedRequest {
         UNLIMITED
     }
 
-    /** The state of the acquire in the cluster, which may differ from the result that the caller got. */
+    /**
+     * The state of the acquire in the cluster, which may differ from the result that the caller
+     * got.
+     */
     public enum Stage {
         REQUESTED,
         QUEUED,
@@ -102,11 +109,12 @@ public final class AcquireCall extends NumberedRequest {
         ENDED
     }
 
-    /** Creates a call that has not been submitted yet.
- *
- * @param timeout the timeout for the loop to enforce, or null if the caller enforces it
+    /**
+     * Creates a call that has not been submitted yet.
+     *
+     * @param timeout the timeout for the loop to enforce, or null if the caller enforces it
      * @param openCalls the client's open calls
-      */
+     */
     public AcquireCall(
             AcquireSpec spec,
             WaitMode waitMode,
@@ -192,8 +200,8 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Records that this acquire follows the async releases up to the given one. Called before the acquire gets its request
-     * number.
+     * Records that this acquire follows the async releases up to the given one. Called before the
+     * acquire gets its request number.
      *
      * @param release the sequence number of the latest async release, or 0 if none is outstanding
      * @param asTry whether the acquire is first sent without queueing, although its caller is
@@ -277,7 +285,11 @@ public final class AcquireCall extends NumberedRequest {
         }
     }
 
-    /** Handles the caller's timeout. If a {@linkplain #isTry try} still expects its first response, it waits a little longer, for the <i>response grace period</i>. The timeout only limits queueing, so a free lock should still be acquired. */
+    /**
+     * Handles the caller's timeout. If a {@linkplain #isTry try} still expects its first response,
+     * it waits a little longer, for the <i>response grace period</i>. The timeout only limits
+     * queueing, so a free lock should still be acquired.
+     */
     public void timedOut(Loop loop) {
         if (!isInResponseGracePeriod && timeoutFailure() == null && expectsFirstResponse()) {
             isInResponseGracePeriod = true;
@@ -345,7 +357,10 @@ public final class AcquireCall extends NumberedRequest {
         return session != null && session.isBehindRelease(this);
     }
 
-    /** Makes a timeout fail with the given exception if the cause may be an unavailable cluster, that is, unless the lock is known to be held. */
+    /**
+     * Makes a timeout fail with the given exception if the cause may be an unavailable cluster,
+     * that is, unless the lock is known to be held.
+     */
     public void failIfUnavailable(Supplier<RuntimeException> exception) {
         unavailableException = exception;
     }
@@ -354,7 +369,10 @@ public final class AcquireCall extends NumberedRequest {
         return timeout == null ? null : timeout.failure;
     }
 
-    /** Delivers the result. Returns false if the call had already completed, failed or been given up. */
+    /**
+     * Delivers the result. Returns false if the call had already completed, failed or been given
+     * up.
+     */
     public boolean complete(Optional<Hold> hold) {
         timer.cancel();
         if (hold.isPresent()) {
@@ -384,7 +402,8 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Records that the caller has stopped waiting. Returns false if it was already settled. Any thread.
+     * Records that the caller has stopped waiting. Returns false if it was already settled. Any
+     * thread.
      *
      * @param outcome the outcome as the caller sees it
      */
@@ -396,7 +415,10 @@ public final class AcquireCall extends NumberedRequest {
         return isFirst;
     }
 
-    /** Gives up a {@linkplain AcquireSpec#proxy proxy} that no caller needs any more. Returns false if it was already settled. */
+    /**
+     * Gives up a {@linkplain AcquireSpec#proxy proxy} that no caller needs any more. Returns false
+     * if it was already settled.
+     */
     public boolean abandon() {
         return giveUp(ClientMetrics.Outcome.CANCELLED);
     }
@@ -440,7 +462,8 @@ public final class AcquireCall extends NumberedRequest {
     /**
      * Starts cancelling an acquire that its caller no longer wants. Loop thread.
      *
-     * @return the cancel request to send, or null if cancellation has already started or nothing is left to cancel
+     * @return the cancel request to send, or null if cancellation has already started or nothing is
+     *     left to cancel
      */
     public @Nullable CancelCall startCancel() {
         if (cancel != null || stage == Stage.ENDED) {
@@ -490,6 +513,7 @@ public final class AcquireCall extends NumberedRequest {
                 enclosingHold == null || enclosingHold.hasEnded()
                         ? options().extras
                         : options().extras.with(ExtraTerm.NESTED_IN, enclosingHold.number());
-        return extras.addTo(new Request.Acquire(session, number(), answeredUpTo, shouldQueue, lock));
+        return extras.addTo(
+                new Request.Acquire(session, number(), answeredUpTo, shouldQueue, lock));
     }
 }

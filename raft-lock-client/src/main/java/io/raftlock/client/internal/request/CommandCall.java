@@ -17,7 +17,10 @@ public final class CommandCall extends NumberedRequest {
     private final Factory factory;
     private final CallPromise<Response> promise;
 
-    /** Creates the protocol message once the call has a session and a request number; see {@link NumberedRequest#toRequest}. */
+    /**
+     * Creates the protocol message once the call has a session and a request number; see {@link
+     * NumberedRequest#toRequest}.
+     */
     public interface Factory {
         Request create(SessionId session, long number, long answeredUpTo);
     }
@@ -32,7 +35,10 @@ public final class CommandCall extends NumberedRequest {
         return promise;
     }
 
-    /** Fails the call because its session has ended. If the request was sent, its outcome is unknown. */
+    /**
+     * Fails the call because its session has ended. If the request was sent, its outcome is
+     * unknown.
+     */
     public void lost(LossReason reason, String explanation) {
         if (wasSent()) {
             promise.fail(() -> Errors.commandUnconfirmed(name));

@@ -45,8 +45,8 @@ public final class ExtendCall extends NumberedRequest {
     }
 
     /**
-     * Applies the new deadline now if it is earlier than the current one. Called just before sending, since the request can
-     * take effect from then on.
+     * Applies the new deadline now if it is earlier than the current one. Called just before
+     * sending, since the request can take effect from then on.
      */
     public void begin(long nowNanos) {
         oldDeadline = hold.deadlineNanos();
@@ -57,8 +57,8 @@ public final class ExtendCall extends NumberedRequest {
     }
 
     /**
-     * Handles a refusal by restoring the old deadline and failing the call. Does neither, and returns false, if the hold has ended in
-     * the meantime.
+     * Handles a refusal by restoring the old deadline and failing the call. Does neither, and
+     * returns false, if the hold has ended in the meantime.
      */
     public boolean refused(Response.Refused refused) {
         boolean isHeld = hold.setDeadline(oldDeadline);

@@ -45,7 +45,10 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         /** Whether the client is connected to a node that has proved to be the leader. */
         boolean hasLeader();
 
-        /** Whether the call follows an async release of one of its locks that the cluster has not yet confirmed. */
+        /**
+         * Whether the call follows an async release of one of its locks that the cluster has not
+         * yet confirmed.
+         */
         boolean isBehindRelease(AcquireCall call);
     }
 
@@ -105,8 +108,8 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     }
 
     /**
-     * Whether the request had been sent under its current number by the given time. An
-     * acquire that is sent again under a new number must ignore late responses to the old one.
+     * Whether the request had been sent under its current number by the given time. An acquire that
+     * is sent again under a new number must ignore late responses to the old one.
      */
     public final boolean wasSentBy(long sentNanos) {
         return wasSent() && sentNanos - firstSentNanos >= 0;
@@ -139,7 +142,10 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         return retryCount++;
     }
 
-    /** Whether a later request, such as a cancel, has made this one obsolete. An obsolete request must not be resent. */
+    /**
+     * Whether a later request, such as a cancel, has made this one obsolete. An obsolete request
+     * must not be resent.
+     */
     boolean isSuperseded() {
         return false;
     }

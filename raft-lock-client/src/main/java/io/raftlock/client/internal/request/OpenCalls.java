@@ -9,7 +9,10 @@ import io.raftlock.protocol.LockMode;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Limits and measures a client's <i>open calls</i>: the acquires that have no result yet. For use by any thread. */
+/**
+ * Limits and measures a client's <i>open calls</i>: the acquires that have no result yet. For use
+ * by any thread.
+ */
 public final class OpenCalls {
     /** The maximum number of pending acquires per client. */
     public static final int MAX = 100_000;
@@ -45,7 +48,8 @@ public final class OpenCalls {
 
     void recordFailure(AcquireCall call, Supplier<? extends RuntimeException> exception) {
         boolean isRefused = isMeasured(call) && isRefusal(exception.get());
-        recordOutcome(call, isRefused ? ClientMetrics.Outcome.REFUSED : ClientMetrics.Outcome.FAILED);
+        recordOutcome(
+                call, isRefused ? ClientMetrics.Outcome.REFUSED : ClientMetrics.Outcome.FAILED);
     }
 
     private static boolean isRefusal(RuntimeException thrown) {
@@ -53,7 +57,8 @@ public final class OpenCalls {
     }
 
     /**
-     * Whether the wait is measured. Waits that may last as long as the application, such as an election candidate's, are excluded.
+     * Whether the wait is measured. Waits that may last as long as the application, such as an
+     * election candidate's, are excluded.
      */
     private boolean isMeasured(AcquireCall call) {
         return metrics != ClientMetrics.NONE && !call.expectsLongWait();

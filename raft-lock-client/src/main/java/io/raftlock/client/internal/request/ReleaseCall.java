@@ -9,8 +9,8 @@ import io.raftlock.protocol.SessionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Releases a hold, or <i>detaches</i> it, which leaves the lock reserved for another owner to take over. The promise fails if the hold was lost before the release took
- * effect.
+ * Releases a hold, or <i>detaches</i> it, which leaves the lock reserved for another owner to take
+ * over. The promise fails if the hold was lost before the release took effect.
  */
 public final class ReleaseCall extends NumberedRequest {
     private final Hold hold;
@@ -19,14 +19,16 @@ public final class ReleaseCall extends NumberedRequest {
     private boolean isAsync;
 
     /**
-     * How long the lock stays reserved after a detach, and the secret that the next owner must present.
+     * How long the lock stays reserved after a detach, and the secret that the next owner must
+     * present.
      */
     public record Reservation(long millis, long secret) {}
 
-    /** Creates a release, or a detach if a reservation is given.
- *
- * @param reservation null for an ordinary release
-      */
+    /**
+     * Creates a release, or a detach if a reservation is given.
+     *
+     * @param reservation null for an ordinary release
+     */
     public ReleaseCall(Hold hold, CallPromise<Hold> promise, @Nullable Reservation reservation) {
         this.hold = hold;
         this.promise = promise;

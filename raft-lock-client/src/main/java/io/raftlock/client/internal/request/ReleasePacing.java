@@ -3,8 +3,8 @@ package io.raftlock.client.internal.request;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether an async release <i>lingers</i>: is held back briefly, to be sent together with the next acquire. Owned by the
- * loop.
+ * Decides whether an async release <i>lingers</i>: is held back briefly, to be sent together with
+ * the next acquire. Owned by the loop.
  *
  * <p>A release and an acquire share a log entry only if they are written together, but the loop
  * often runs before the caller has submitted the acquire. A release therefore lingers if each of

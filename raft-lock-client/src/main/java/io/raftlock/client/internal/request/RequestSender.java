@@ -24,7 +24,9 @@ import java.util.stream.Stream;
  * they are answered. Owned by the loop.
  *
  * <p>The cluster keeps each answer until the client acknowledges it, and limits how many it keeps.
- * The request numbers in flight are therefore limited to a sliding window, with one <i>slot</i> per number. Acquires may fill only part of the window, which leaves room for all other requests. Those are called <i>urgent</i>, and are sent first.
+ * The request numbers in flight are therefore limited to a sliding window, with one <i>slot</i> per
+ * number. Acquires may fill only part of the window, which leaves room for all other requests.
+ * Those are called <i>urgent</i>, and are sent first.
  */
 public final class RequestSender {
     private static final int SLOTS = ProtocolLimits.MAX_UNANSWERED_REQUESTS;
@@ -51,10 +53,14 @@ public final class RequestSender {
 
     private final ReleasePacing pacing = new ReleasePacing();
 
-    /** Sends a release that {@link ReleasePacing} held back, unless another request flushes it first. */
+    /**
+     * Sends a release that {@link ReleasePacing} held back, unless another request flushes it
+     * first.
+     */
     private Loop.Timer lingerTimer = Loop.Timer.NONE;
 
     private long lastNumber;
+
     /** No request up to this number still needs a response. Sent as the acknowledgment. */
     private long answeredUpTo;
 
@@ -69,10 +75,11 @@ public final class RequestSender {
 
     private boolean isOverdueCheckScheduled;
 
-    /** Creates a sender, which sends nothing until {@link #attached} is called.
- *
- * @param lastUsedNumber the highest request number already used; numbering continues after it
-      */
+    /**
+     * Creates a sender, which sends nothing until {@link #attached} is called.
+     *
+     * @param lastUsedNumber the highest request number already used; numbering continues after it
+     */
     public RequestSender(Loop loop, LeaderLink link, RandomGenerator random, long lastUsedNumber) {
         this.loop = loop;
         this.link = link;
@@ -136,8 +143,8 @@ public final class RequestSender {
     }
 
     /**
-     * Tells the cluster that a recalled cached lock is still in use. Needs no request
-     * number and no retry, because the cluster asks again.
+     * Tells the cluster that a recalled cached lock is still in use. Needs no request number and no
+     * retry, because the cluster asks again.
      */
     public void reportInUse(LockName name) {
         if (session != null) {

@@ -54,7 +54,8 @@ public final class RoundTrip {
     }
 
     /**
-     * Returns how a timed acquire should wait. An acquire whose timeout is shorter than the usual response time does not queue: the lock would be granted to a caller who has given up.
+     * Returns how a timed acquire should wait. An acquire whose timeout is shorter than the usual
+     * response time does not queue: the lock would be granted to a caller who has given up.
      */
     public AcquireCall.WaitMode waitModeFor(long timeoutNanos) {
         return isWarmedUp && timeoutNanos < usualNanos

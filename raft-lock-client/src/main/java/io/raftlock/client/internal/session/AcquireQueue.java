@@ -41,8 +41,8 @@ final class AcquireQueue {
     }
 
     /**
-     * Returns the request numbers whose status the next keep-alive polls, in case a grant was lost in transit. If there are more than the
-     * limit, successive calls rotate through them.
+     * Returns the request numbers whose status the next keep-alive polls, in case a grant was lost
+     * in transit. If there are more than the limit, successive calls rotate through them.
      */
     List<Long> nextNumbersToPoll(int limit) {
         int count = Math.min(calls.size(), limit);

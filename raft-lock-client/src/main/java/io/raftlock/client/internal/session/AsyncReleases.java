@@ -24,8 +24,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
- * Tracks <i>async releases</i>, whose callers do not wait for the cluster's response, and defers other calls that must not overtake them. Owned by
- * the loop; any thread may {@link #tryStart} a release.
+ * Tracks <i>async releases</i>, whose callers do not wait for the cluster's response, and defers
+ * other calls that must not overtake them. Owned by the loop; any thread may {@link #tryStart} a
+ * release.
  */
 public final class AsyncReleases {
     /** The limit beyond which releases become synchronous. */
@@ -123,7 +124,8 @@ public final class AsyncReleases {
     }
 
     /**
-     * Runs a step of a call once the releases that are outstanding now have succeeded or failed. Later releases do not delay the step.
+     * Runs a step of a call once the releases that are outstanding now have succeeded or failed.
+     * Later releases do not delay the step.
      */
     public void afterOutstanding(Object call, Runnable step) {
         if (isEmpty()) {

@@ -29,13 +29,16 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * One session of a client: its requests, waiting acquires and holds. An instance exists before the cluster has opened the session, and is not reused after the session ends. Owned by the loop; any thread may read
- * its lease.
+ * One session of a client: its requests, waiting acquires and holds. An instance exists before the
+ * cluster has opened the session, and is not reused after the session ends. Owned by the loop; any
+ * thread may read its lease.
  */
 public final class ClientSession implements Lender, NumberedRequest.Session {
     private final Loop loop;
+
     /** The client's life between two internal failures. The session ends with it. */
     private final SupervisedLoop.Generation generation;
+
     private final InternalLimits limits;
     private final RequestSender sender;
     private final Keeper keeper;
@@ -81,11 +84,12 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         void lost(ClientSession session, LossReason reason, String explanation);
     }
 
-    /** Creates a session that the cluster has not opened yet.
- *
- * @param lastUsedNumber the highest request number already used. Numbers are not reused, because
-     *     late messages may refer to requests of the previous session
-      */
+    /**
+     * Creates a session that the cluster has not opened yet.
+     *
+     * @param lastUsedNumber the highest request number already used. Numbers are not reused,
+     *     because late messages may refer to requests of the previous session
+     */
     ClientSession(
             ClientContext context,
             LeaderLink link,
@@ -120,18 +124,22 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return Optional.ofNullable(openState).map(OpenState::id);
     }
 
-    @Override public boolean isLeaseLive(long nowNanos) {
+    @Override
+    public boolean isLeaseLive(long nowNanos) {
         OpenState current = openState;
         return current != null && !generation.hasFailed() && current.lease.isLive(nowNanos);
     }
 
-    @Override public long leaseLeftNanos(long nowNanos) {
+    @Override
+    public long leaseLeftNanos(long nowNanos) {
         OpenState current = openState;
         return current == null || generation.hasFailed() ? 0 : current.lease.leftNanos(nowNanos);
     }
 
     /**
-     * Returns why the lease ended. If the session has ended, this is the session's end reason: {@link #end} expires the lease before it ends the holds, and a hold must report the same reason throughout.
+     * Returns why the lease ended. If the session has ended, this is the session's end reason:
+     * {@link #end} expires the lease before it ends the holds, and a hold must report the same
+     * reason throughout.
      */
     @Override
     public LossReason leaseEnd() {
@@ -300,12 +308,18 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         }
     }
 
-    /** Whether a request that leaves a lock reserved is awaiting its response: a detach, or the cancel of a {@linkplain #cancelTakeUps take-up}. */
+    /**
+     * Whether a request that leaves a lock reserved is awaiting its response: a detach, or the
+     * cancel of a {@linkplain #cancelTakeUps take-up}.
+     */
     public boolean isReserving() {
         return sender.isDetaching() || sender.cancelling().anyMatch(AcquireCall::isTakeUp);
     }
 
-    /** Whether nothing is held, and no release, command or {@linkplain #isReserving reservation} is awaiting its response. */
+    /**
+     * Whether nothing is held, and no release, command or {@linkplain #isReserving reservation} is
+     * awaiting its response.
+     */
     public boolean isIdle() {
         return holds.isEmpty() && !sender.isSettling() && !isReserving();
     }
@@ -407,7 +421,8 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     }
 
     /**
-     * Ends the session after a failure of the client. Tolerates inconsistent state, and sends nothing.
+     * Ends the session after a failure of the client. Tolerates inconsistent state, and sends
+     * nothing.
      *
      * @return the highest request number that it used
      */

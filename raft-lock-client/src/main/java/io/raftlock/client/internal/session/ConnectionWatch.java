@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Watches whether a leader serves the client, and reports a disconnection once the client has been without one for longer than a failover takes. Owned by the loop.
+ * Watches whether a leader serves the client, and reports a disconnection once the client has been
+ * without one for longer than a failover takes. Owned by the loop.
  */
 final class ConnectionWatch {
     private final Loop loop;
@@ -23,11 +24,12 @@ final class ConnectionWatch {
     private boolean isProbing;
     private boolean isClosed;
 
-    /** Creates a watch with no interruption in progress.
- *
- * @param toleranceNanos how long an interruption lasts before it is reported
+    /**
+     * Creates a watch with no interruption in progress.
+     *
+     * @param toleranceNanos how long an interruption lasts before it is reported
      * @param failures describes the nodes and the last failure of each
-      */
+     */
     ConnectionWatch(
             Loop loop,
             SessionEvents events,
@@ -87,7 +89,10 @@ final class ConnectionWatch {
         }
     }
 
-    /** Reports that the session is <i>suspect</i>: its keep-alives are not being acknowledged, although a node may be connected. */
+    /**
+     * Reports that the session is <i>suspect</i>: its keep-alives are not being acknowledged,
+     * although a node may be connected.
+     */
     void suspect(Duration remainingLease) {
         timer.cancel();
         isServiceInterrupted = true;

@@ -16,14 +16,18 @@ import java.util.function.Consumer;
 /** Sends the keep-alives of a session, more often while calls wait for locks. Owned by the loop. */
 final class KeepAlives {
     /**
-     * The normal rate. A session is reported as <i>suspect</i> (at risk of being lost) if it goes unconfirmed for a third of its TTL, so
-     * at a lower rate a single late keep-alive would make it suspect.
+     * The normal rate. A session is reported as <i>suspect</i> (at risk of being lost) if it goes
+     * unconfirmed for a third of its TTL, so at a lower rate a single late keep-alive would make it
+     * suspect.
      */
     private static final int KEEP_ALIVES_PER_TTL = 4;
 
     private static final long LONGEST_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The rate while acquires are queued. It is higher because waiters rely on keep-alives to detect a dead leader, and to fetch from its successor any grants that were lost in transit. */
+    /**
+     * The rate while acquires are queued. It is higher because waiters rely on keep-alives to
+     * detect a dead leader, and to fetch from its successor any grants that were lost in transit.
+     */
     private static final int KEEP_ALIVES_PER_TTL_WHILE_QUEUED = 6;
 
     private static final long LONGEST_PERIOD_WHILE_QUEUED_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -47,7 +51,9 @@ final class KeepAlives {
     void start(ClientSession session, long ttlNanos) {
         periodNanos = Math.min(ttlNanos / KEEP_ALIVES_PER_TTL, LONGEST_PERIOD_NANOS);
         periodWhileQueuedNanos =
-                Math.min(ttlNanos / KEEP_ALIVES_PER_TTL_WHILE_QUEUED, LONGEST_PERIOD_WHILE_QUEUED_NANOS);
+                Math.min(
+                        ttlNanos / KEEP_ALIVES_PER_TTL_WHILE_QUEUED,
+                        LONGEST_PERIOD_WHILE_QUEUED_NANOS);
         schedule(session);
     }
 
@@ -89,7 +95,10 @@ final class KeepAlives {
         sendKeepAlive(session, session.nextNumbersToPoll(), keptAlive -> warnIfNeeded(session));
     }
 
-    /** Polls the status of all pending acquires after a reconnect, since notifications from the leader may have been lost with the previous connection. */
+    /**
+     * Polls the status of all pending acquires after a reconnect, since notifications from the
+     * leader may have been lost with the previous connection.
+     */
     void catchUp(ClientSession session) {
         List<List<Long>> pages = session.limits().pages(session.allNumbersToPoll());
         sendKeepAlive(
@@ -102,7 +111,10 @@ final class KeepAlives {
         sendPages(session, pages.subList(1, pages.size()));
     }
 
-    /** Polls the status of all holds if the response may have omitted a forced release. Unless asked about a hold, the cluster reports only the most recent forced releases. */
+    /**
+     * Polls the status of all holds if the response may have omitted a forced release. Unless asked
+     * about a hold, the cluster reports only the most recent forced releases.
+     */
     private void checkHolds(ClientSession session, Response.KeptAlive keptAlive) {
         if (keptAlive.gone().size() >= InternalLimits.FORCED_RELEASES_KEPT) {
             sendPages(session, session.limits().pages(session.heldNumbers()));

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The <i>lapsed</i> holds: those that have expired by this client's clock but may still exist in the cluster. The cluster ends them later, by its own clock, which stops while there is no leader. Owned by the loop.
+ * The <i>lapsed</i> holds: those that have expired by this client's clock but may still exist in
+ * the cluster. The cluster ends them later, by its own clock, which stops while there is no leader.
+ * Owned by the loop.
  */
 final class LapsedHolds {
     /** Keyed by the acquire's request number, oldest loss first. */

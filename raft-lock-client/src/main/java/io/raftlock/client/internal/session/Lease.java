@@ -23,8 +23,8 @@ final class Lease {
 
     /**
      * Starts the lease of a newly opened session.
- *
- * @param ttlNanos how long the cluster keeps the session after it last heard from the client
+     *
+     * @param ttlNanos how long the cluster keeps the session after it last heard from the client
      * @param sentNanos when the frame that opened the session was sent
      */
     Lease(long ttlNanos, long sentNanos) {

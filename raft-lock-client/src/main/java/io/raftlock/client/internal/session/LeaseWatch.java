@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Watches the lease of a session, and reports when the session becomes <i>suspect</i> (its renewal is overdue), recovers or is lost. Also disconnects from a node that stops acknowledging keep-alives. Owned by the loop.
+ * Watches the lease of a session, and reports when the session becomes <i>suspect</i> (its renewal
+ * is overdue), recovers or is lost. Also disconnects from a node that stops acknowledging
+ * keep-alives. Owned by the loop.
  */
 final class LeaseWatch {
     private static final ClientLog LOG = new ClientLog(LeaseWatch.class);
@@ -24,10 +26,11 @@ final class LeaseWatch {
     /** When the last confirmation arrived, regardless of when its request was sent. */
     private long confirmedNanos;
 
-    /** Creates a watch, which does nothing until {@link #start}.
- *
- * @param onExpiry handles the end of the lease
-      */
+    /**
+     * Creates a watch, which does nothing until {@link #start}.
+     *
+     * @param onExpiry handles the end of the lease
+     */
     LeaseWatch(
             Loop loop,
             LeaderLink link,

@@ -23,12 +23,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The queues in which a session's callers wait for a <i>hand-off</i>, which passes a cached lock from one caller to the next without a request to the cluster. Owned by the
- * loop.
+ * The queues in which a session's callers wait for a <i>hand-off</i>, which passes a cached lock
+ * from one caller to the next without a request to the cluster. Owned by the loop.
  *
  * <p>While the client does not have a lock, one acquire waits in the cluster on behalf of the whole
- * queue. This <i>proxy</i> belongs to no caller, so the client keeps its place in the cluster's queue when callers give up. If the
- * cluster refuses the proxy, each caller asks the cluster itself and gets its own answer.
+ * queue. This <i>proxy</i> belongs to no caller, so the client keeps its place in the cluster's
+ * queue when callers give up. If the cluster refuses the proxy, each caller asks the cluster itself
+ * and gets its own answer.
  */
 final class LocalQueues {
     /** The first owner number for proxies, above any that threads and grants will be assigned. */
@@ -123,7 +124,10 @@ final class LocalQueues {
         return clusterHold.owner() >= FIRST_PROXY_OWNER;
     }
 
-    /** Serves the lock's first waiter if possible, by a hand-off or by requesting the lock from the cluster. Called whenever the queue, the lock's current user or its supply of tokens changes. */
+    /**
+     * Serves the lock's first waiter if possible, by a hand-off or by requesting the lock from the
+     * cluster. Called whenever the queue, the lock's current user or its supply of tokens changes.
+     */
     void advance(LockName name) {
         Queue queue = queues.get(name);
         AcquireCall head = queue == null ? null : queue.head();
@@ -212,7 +216,10 @@ final class LocalQueues {
         }
     }
 
-    /** Passes the proxy's hold to the first waiter. If there is no hold, each waiter asks the cluster itself. */
+    /**
+     * Passes the proxy's hold to the first waiter. If there is no hold, each waiter asks the
+     * cluster itself.
+     */
     private void onProxySettled(Queue queue) {
         Optional<Hold> hold = queue.proxy == null ? Optional.empty() : resultOf(queue.proxy);
         queue.proxy = null;

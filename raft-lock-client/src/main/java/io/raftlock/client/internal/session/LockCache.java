@@ -26,8 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * A session's cached locks. Owned by the loop; any thread may call {@link #take}.
  *
- * <p>The cluster sees a cached lock as one hold, while each local acquire begins a new <i>use</i> of it. Any operation other than beginning or ending a use first evicts the lock. Eviction releases an idle lock, and
- * otherwise turns the current use into an ordinary hold of the session.
+ * <p>The cluster sees a cached lock as one hold, while each local acquire begins a new <i>use</i>
+ * of it. Any operation other than beginning or ending a use first evicts the lock. Eviction
+ * releases an idle lock, and otherwise turns the current use into an ordinary hold of the session.
  */
 public final class LockCache implements CachedLock.Owner {
 
@@ -100,8 +101,8 @@ public final class LockCache implements CachedLock.Owner {
     }
 
     /**
-     * Completes the call from the cache, or lets it wait for more fencing tokens. Returns false if it must be sent
-     * to the cluster.
+     * Completes the call from the cache, or lets it wait for more fencing tokens. Returns false if
+     * it must be sent to the cluster.
      */
     public boolean serve(AcquireCall call) {
         if (byNumber.isEmpty()) {

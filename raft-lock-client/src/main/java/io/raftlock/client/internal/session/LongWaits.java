@@ -73,10 +73,11 @@ final class LongWaits {
         private final CallPromise<Optional<LockInfo>> holder =
                 CallPromise.withCallback(() -> runAndLogFailure(this::onHolder));
 
-        /** Creates the pending warning for a call.
- *
- * @param localCallsAhead how many calls of this client wait for the lock and came earlier
-          */
+        /**
+         * Creates the pending warning for a call.
+         *
+         * @param localCallsAhead how many calls of this client wait for the lock and came earlier
+         */
         LongWait(AcquireCall call, long localCallsAhead, SessionId session) {
             this.call = call;
             this.localCallsAhead = localCallsAhead;

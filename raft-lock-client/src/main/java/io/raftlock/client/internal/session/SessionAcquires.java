@@ -52,7 +52,9 @@ final class SessionAcquires {
     private final AcquireQueue queue = new AcquireQueue();
     private final Upgrades upgrades = new Upgrades();
 
-    /** Unsent acquires that are waiting for a retry delay to pass or for earlier releases to finish. */
+    /**
+     * Unsent acquires that are waiting for a retry delay to pass or for earlier releases to finish.
+     */
     private final Set<AcquireCall> delayedCalls = new LinkedHashSet<>();
 
     SessionAcquires(
@@ -87,7 +89,9 @@ final class SessionAcquires {
     }
 
     /**
-     * Sends the acquire right behind any async releases, so that they can share a log entry. If a release has to be resent, the cluster applies the acquire first. Where that order would do harm, the acquire is delayed, or is first sent without queueing.
+     * Sends the acquire right behind any async releases, so that they can share a log entry. If a
+     * release has to be resent, the cluster applies the acquire first. Where that order would do
+     * harm, the acquire is delayed, or is first sent without queueing.
      */
     private void pipelineWithReleases(AcquireCall call) {
         boolean releasesAnotherLock = false;
@@ -103,7 +107,8 @@ final class SessionAcquires {
         }
         // An owner that waits while it seems to hold a lock can look like part of a deadlock, which
         // the cluster may resolve by refusing another client.
-        boolean triesWithoutQueueing = releasesAnotherLock && !call.isTry(); call.follow(asyncReleases.latestSequence(), triesWithoutQueueing);
+        boolean triesWithoutQueueing = releasesAnotherLock && !call.isTry();
+        call.follow(asyncReleases.latestSequence(), triesWithoutQueueing);
         sender.submit(call);
     }
 
@@ -215,7 +220,8 @@ final class SessionAcquires {
     }
 
     /**
-     * Handles a grant. The same grant may arrive repeatedly: in the acquire's response, in a message pushed by the leader, or in a keep-alive response.
+     * Handles a grant. The same grant may arrive repeatedly: in the acquire's response, in a
+     * message pushed by the leader, or in a keep-alive response.
      */
     void granted(AcquireCall call, Response.Grant grant) {
         call.stage(AcquireCall.Stage.HELD);
@@ -383,7 +389,10 @@ final class SessionAcquires {
         }
     }
 
-    /** Handles a queued acquire that a keep-alive response reports as gone. The leader's message with the reason was lost, so the reason has to be inferred. */
+    /**
+     * Handles a queued acquire that a keep-alive response reports as gone. The leader's message
+     * with the reason was lost, so the reason has to be inferred.
+     */
     void onReportedGone(long number) {
         AcquireCall call = queue.find(number);
         if (call == null) {

@@ -20,7 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Closes sessions that this client no longer uses, so that other clients need not wait for those sessions to expire. Retries until the cluster acknowledges. Owned by the loop.
+ * Closes sessions that this client no longer uses, so that other clients need not wait for those
+ * sessions to expire. Retries until the cluster acknowledges. Owned by the loop.
  */
 final class SessionCloser {
     /** The maximum number of sessions waiting to be closed. Any more are left to expire. */

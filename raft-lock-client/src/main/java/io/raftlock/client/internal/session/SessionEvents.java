@@ -46,10 +46,11 @@ public final class SessionEvents {
         subscriptions.removeIf(subscription -> subscription.listener == listener);
     }
 
-    /** Tells the listeners that no leader serves the client.
- *
- * @param reason describes the nodes and the last failure of each
-      */
+    /**
+     * Tells the listeners that no leader serves the client.
+     *
+     * @param reason describes the nodes and the last failure of each
+     */
     void disconnected(String reason) {
         isDisconnected = true;
         subscriptions.forEach(

@@ -69,7 +69,8 @@ final class SessionHolds {
     }
 
     /**
-     * Checks a reported cluster time for a clock jump. Unlike a sample, the reported time may be arbitrarily old, as in a message pushed by the leader.
+     * Checks a reported cluster time for a clock jump. Unlike a sample, the reported time may be
+     * arbitrarily old, as in a message pushed by the leader.
      */
     void checkClock(long clockMillis) {
         deadlines.reached(clockMillis, loop.nanoTime());
@@ -94,7 +95,12 @@ final class SessionHolds {
     }
 
     /** Registers a grant, and returns the hold for the caller. */
-    Hold add(AcquireCall call, Hold clusterHold, Response.Grant grant) { if (call.spec().cacheNanos() > 0) { return cache.add(call, clusterHold, grant); } add(clusterHold); return clusterHold;
+    Hold add(AcquireCall call, Hold clusterHold, Response.Grant grant) {
+        if (call.spec().cacheNanos() > 0) {
+            return cache.add(call, clusterHold, grant);
+        }
+        add(clusterHold);
+        return clusterHold;
     }
 
     void add(Hold hold) {
@@ -130,7 +136,8 @@ final class SessionHolds {
     }
 
     /**
-     * Returns the hold with the given request number, first evicting its lock from the cache. Returns null if no owner holds the lock.
+     * Returns the hold with the given request number, first evicting its lock from the cache.
+     * Returns null if no owner holds the lock.
      */
     @Nullable Hold evictAndGet(long number) {
         cache.evict(number);
@@ -175,7 +182,10 @@ final class SessionHolds {
         }
     }
 
-    /** Ends a hold that the cluster reports as gone. If the hold had not expired, the cause must be a forced release. */
+    /**
+     * Ends a hold that the cluster reports as gone. If the hold had not expired, the cause must be
+     * a forced release.
+     */
     void onReportedGone(long number) {
         Hold hold = remove(number);
         if (hold != null) {

@@ -63,7 +63,10 @@ public final class SessionKeeper
 
     /** The router of acquires, which needs to know whether the cluster is available. */
     public interface Owner {
-        /** Called when the client is <i>unserved</i>: it needs a leader and has none. May be called repeatedly. */
+        /**
+         * Called when the client is <i>unserved</i>: it needs a leader and has none. May be called
+         * repeatedly.
+         */
         void unserved();
 
         /** Called when a leader serves the client, or the client needs none. */
@@ -78,7 +81,10 @@ public final class SessionKeeper
          */
         void resubmit(AcquireCall call);
 
-        /** Whether to open a session even though no call is waiting, in order to detect the end of an outage. */
+        /**
+         * Whether to open a session even though no call is waiting, in order to detect the end of
+         * an outage.
+         */
         boolean needsSession();
     }
 
@@ -228,7 +234,10 @@ public final class SessionKeeper
         describeCalls.giveUp(call);
     }
 
-    /** Returns the session for a new call, replacing an expired one, and starts to connect. The session may not be open yet. */
+    /**
+     * Returns the session for a new call, replacing an expired one, and starts to connect. The
+     * session may not be open yet.
+     */
     public ClientSession liveSession() {
         ClientSession current = session;
         if (current != null && current.id().isPresent() && !current.isLeaseLive(loop.nanoTime())) {
@@ -277,10 +286,11 @@ public final class SessionKeeper
     }
 
     /**
-     * Handles rejected credentials by failing all queries, and all calls that are waiting for a session to open.
- *
- * <p>An open session is kept. If the client's user was removed, the session has ended anyway. If the node merely has outdated
-     * state, another node will confirm the session.
+     * Handles rejected credentials by failing all queries, and all calls that are waiting for a
+     * session to open.
+     *
+     * <p>An open session is kept. If the client's user was removed, the session has ended anyway.
+     * If the node merely has outdated state, another node will confirm the session.
      */
     @Override
     public void denied(Response.Refused refused) {

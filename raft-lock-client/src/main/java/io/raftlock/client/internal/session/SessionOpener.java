@@ -120,7 +120,9 @@ final class SessionOpener {
         Loop.Timer unused =
                 loop.schedule(
                         () -> {
-                            if (session.endReason() == null && link.isUp() && !session.isAttached()) {
+                            if (session.endReason() == null
+                                    && link.isUp()
+                                    && !session.isAttached()) {
                                 start(session);
                             }
                         },

@@ -7,8 +7,8 @@ import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.protocol.Response;
 
 /**
- * Applies the grants, losses and recalls (requests to give up a hold) that the leader pushes to a session, or repeats in
- * response to a keep-alive. Owned by the loop.
+ * Applies the grants, losses and recalls (requests to give up a hold) that the leader pushes to a
+ * session, or repeats in response to a keep-alive. Owned by the loop.
  */
 final class SessionUpdates {
     private final ClientSession session;

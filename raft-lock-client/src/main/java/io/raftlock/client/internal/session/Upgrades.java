@@ -15,7 +15,10 @@ import java.util.Map;
  * hold ends first. Owned by the loop.
  */
 final class Upgrades {
-    /** The read holds that were acquired with an explicit owner name. If the owner is a thread, its upgrade call already refers to the read hold. */
+    /**
+     * The read holds that were acquired with an explicit owner name. If the owner is a thread, its
+     * upgrade call already refers to the read hold.
+     */
     private final Map<Reader, Hold> namedReaders = new HashMap<>();
 
     /** The latest upgrade of each read hold, until that hold ends. */

@@ -46,7 +46,10 @@ class CheckedSnapshots extends LocalSnapshotStorage {
     /** The directory in which the engine keeps a snapshot until it is complete. */
     static final String DRAFT = "temp";
 
-    /** The delay before a failed transfer is reported. Without it, the leader would resend the whole snapshot at once. */
+    /**
+     * The delay before a failed transfer is reported. Without it, the leader would resend the whole
+     * snapshot at once.
+     */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
@@ -265,7 +268,8 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         }
 
         /**
-         * Replaces EIO with EAGAIN. EIO would make the engine stop this node, whether the error came from this node's disk or from the leader's.
+         * Replaces EIO with EAGAIN. EIO would make the engine stop this node, whether the error
+         * came from this node's disk or from the leader's.
          */
         @Override
         public void setError(RaftError error, String format, Object... arguments) {
@@ -293,7 +297,8 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         /**
          * Starts the transfer, and hides its future from the engine. If the engine could cancel the
          * future, it would begin the next snapshot while the transfer thread still writes or
-         * deletes the draft directory, which all snapshots share. {@link #cancel} still ends that thread, by aborting the download.
+         * deletes the draft directory, which all snapshots share. {@link #cancel} still ends that
+         * thread, by aborting the download.
          */
         @Override
         public void start() {

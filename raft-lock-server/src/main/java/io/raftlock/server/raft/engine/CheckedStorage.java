@@ -67,7 +67,8 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
             @Override
             public boolean init(@Nullable Void unused) {
                 return super.init(null)
-                        && (hasAllEntriesAfter(getLastSnapshotIndex()) || failForMissingSnapshot(uri));
+                        && (hasAllEntriesAfter(getLastSnapshotIndex())
+                                || failForMissingSnapshot(uri));
             }
 
             /**

@@ -8,19 +8,25 @@ import io.raftlock.server.raft.storage.VoteStorage;
 
 /**
  * Extends election timeouts to allow for slow disks. The candidate saves its vote, and then each
- * voter saves the term and its vote, and the engine expects all these writes to finish within one fixed timeout. This class
- * excludes the node's own saves from the timeout, and doubles the timeout with each term that
- * commits nothing. Guarded by the engine's write lock.
+ * voter saves the term and its vote, and the engine expects all these writes to finish within one
+ * fixed timeout. This class excludes the node's own saves from the timeout, and doubles the timeout
+ * with each term that commits nothing. Guarded by the engine's write lock.
  */
 public final class ElectionBackoff implements VoteStorage.Listener {
     public static final int MAX_TIMEOUT_MILLIS = 60_000;
 
     private static final int MAX_DOUBLINGS = 5;
 
-    /** The time allowed for a voter's disk, as a multiple of this node's own save time. A voter, assumed to have an equally fast disk, needs two saves; the third is a margin. */
+    /**
+     * The time allowed for a voter's disk, as a multiple of this node's own save time. A voter,
+     * assumed to have an equally fast disk, needs two saves; the third is a margin.
+     */
     private static final int SAVES_PER_VOTER = 3;
 
-    /** The cap on the time allowed for voters' disks. Without it, one stalled write would cause a long wait after a split vote. */
+    /**
+     * The cap on the time allowed for voters' disks. Without it, one stalled write would cause a
+     * long wait after a split vote.
+     */
     private static final long MAX_ALLOWANCE_MILLIS = 5_000;
 
     private final Node node;

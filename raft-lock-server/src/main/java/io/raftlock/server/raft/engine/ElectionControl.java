@@ -14,8 +14,8 @@ public interface ElectionControl {
     boolean hasLeader();
 
     /**
-     * Treats {@code leader} as timed out if this node follows it, and returns whether it did so. The node
-     * grants pre-votes from then on, until it hears from a leader or votes.
+     * Treats {@code leader} as timed out if this node follows it, and returns whether it did so.
+     * The node grants pre-votes from then on, until it hears from a leader or votes.
      */
     boolean expireLeader(PeerId leader);
 

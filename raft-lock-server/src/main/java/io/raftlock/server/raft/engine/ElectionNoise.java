@@ -39,8 +39,12 @@ public final class ElectionNoise {
     static final List<String> UNREACHABLE =
             List.of("channel init failed", "PreVote to {} error", "RequestVote to {} error");
 
-/** The start of the error logged when a new leader fails to commit the first entry of its term. It is noise if the reason is {@link #STEPPED_DOWN}. */
+    /**
+     * The start of the error logged when a new leader fails to commit the first entry of its term.
+     * It is noise if the reason is {@link #STEPPED_DOWN}.
+     */
     static final String TERM_NOT_BEGUN = "Fail to run ConfigurationChangeDone";
+
     static final String STEPPED_DOWN = "Leader stepped down";
 
     private long firstWarningMillis;

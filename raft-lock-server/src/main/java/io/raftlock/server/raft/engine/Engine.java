@@ -132,15 +132,17 @@ public final class Engine {
     }
 
     /**
-     * Returns the threads that run callbacks of this cluster's nodes in this JVM. They replace JRaft's own pool, which has no queue and so may reject tasks. A single rejected task can stop replication for good, and leave a gap in
-     * the log on disk.
+     * Returns the threads that run callbacks of this cluster's nodes in this JVM. They replace
+     * JRaft's own pool, which has no queue and so may reject tasks. A single rejected task can stop
+     * replication for good, and leave a gap in the log on disk.
      */
     public static ThreadPoolExecutor callbacks(String cluster) {
         return CALLBACK_POOLS.computeIfAbsent(cluster, Engine::registerCallbacks);
     }
 
     private static ThreadPoolExecutor registerCallbacks(String cluster) {
-        ThreadPoolExecutor pool = new EnginePool(CALLBACK_THREADS, daemonThreadFactory("raft-callback"));
+        ThreadPoolExecutor pool =
+                new EnginePool(CALLBACK_THREADS, daemonThreadFactory("raft-callback"));
         ThreadPoolsFactory.registerThreadPool(cluster, pool);
         return pool;
     }

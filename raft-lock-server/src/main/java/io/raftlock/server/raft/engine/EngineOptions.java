@@ -20,13 +20,15 @@ public final class EngineOptions {
     private static final int MAX_READ_INDEX_LAG = 10_000;
 
     /**
-     * The maximum number of entries in one append request. Kept low because the leader reads a lagging follower's entries from disk while holding the lock of that follower's replicator. Proposals and reads may have to
-     * wait for that lock.
+     * The maximum number of entries in one append request. Kept low because the leader reads a
+     * lagging follower's entries from disk while holding the lock of that follower's replicator.
+     * Proposals and reads may have to wait for that lock.
      */
     private static final int ENTRIES_PER_APPEND = 128;
 
     /**
-     * With {@link #BYTES_PER_APPEND}, bounds what is in flight to a follower to about 1 MiB. The bound is low because data in flight delays new entries, and must be resent after a failure.
+     * With {@link #BYTES_PER_APPEND}, bounds what is in flight to a follower to about 1 MiB. The
+     * bound is low because data in flight delays new entries, and must be resent after a failure.
      */
     private static final int APPENDS_IN_FLIGHT = 8;
 
@@ -44,8 +46,8 @@ public final class EngineOptions {
     private static final int MIN_HEARTBEATS_PER_TIMEOUT = 5;
 
     /**
-     * The longest heartbeat interval. It is well below the shortest configurable election timeout, so that nodes with different timeouts
-     * work together while the setting is being changed.
+     * The longest heartbeat interval. It is well below the shortest configurable election timeout,
+     * so that nodes with different timeouts work together while the setting is being changed.
      */
     static final int MAX_HEARTBEAT_MILLIS = 160;
 

@@ -10,12 +10,16 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the engine's callbacks for a cluster's nodes. The exception is the <i>send task</i>, which makes a replicator (the engine's sender for one follower) send a new entry. That task runs inline on the appending thread, which saves waking one thread per follower. The entry goes to all followers immediately; if it were delayed for one
- * follower, a stall of another follower would delay every response.
+ * Runs the engine's callbacks for a cluster's nodes. The exception is the <i>send task</i>, which
+ * makes a replicator (the engine's sender for one follower) send a new entry. That task runs inline
+ * on the appending thread, which saves waking one thread per follower. The entry goes to all
+ * followers immediately; if it were delayed for one follower, a stall of another follower would
+ * delay every response.
  *
  * <p>When the engine submits this send task, it holds the node's write lock but not the log's lock,
  * so running it inline keeps the engine's lock order: node, then replicator. A replicator that
- * finds more to send submits the same task with its own lock held, so in that case the task runs on a pool thread.
+ * finds more to send submits the same task with its own lock held, so in that case the task runs on
+ * a pool thread.
  */
 final class EnginePool extends ThreadPoolExecutor {
     private static final int IDLE_SECONDS = 60;

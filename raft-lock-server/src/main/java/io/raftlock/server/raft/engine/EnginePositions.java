@@ -39,7 +39,7 @@ public final class EnginePositions {
         return storage.syncedIndex();
     }
 
-/** Returns the commit index. */
+    /** Returns the commit index. */
     public long committed() {
         return commitIndex.getLong();
     }

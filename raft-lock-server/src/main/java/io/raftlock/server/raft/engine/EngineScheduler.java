@@ -11,16 +11,17 @@ import java.util.concurrent.TimeUnit;
  * Schedules the engine's heartbeats, and its retries for followers that did not answer.
  *
  * <p>One thread waits until tasks are due, and hands them to other threads. Each task takes the
- * lock of a follower's replicator, which may be held during slow disk I/O. If the tasks ran
- * on the timer thread, the heartbeats to all other followers would wait too, and the leader would
- * consider them dead.
+ * lock of a follower's replicator, which may be held during slow disk I/O. If the tasks ran on the
+ * timer thread, the heartbeats to all other followers would wait too, and the leader would consider
+ * them dead.
  *
  * @param executor runs the tasks that are due
  */
 record EngineScheduler(Scheduler timer, Executor executor) implements Scheduler {
     /**
-     * The longest delay that the engine needs; a longer one is replaced with the heartbeat interval. The engine computes delays from the wall clock: without
-     * this limit, it would send no heartbeat for an hour if that clock were set back by an hour.
+     * The longest delay that the engine needs; a longer one is replaced with the heartbeat
+     * interval. The engine computes delays from the wall clock: without this limit, it would send
+     * no heartbeat for an hour if that clock were set back by an hour.
      */
     static final long MAX_DELAY_MILLIS = 1_000;
 

@@ -18,7 +18,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The timers of the engine, which finds this class by its name in {@code META-INF/services}.
- * JRaft's own timers wake up a thousand times a second even if nothing is due; these sleep until a timeout is due. See {@link RestingTimer}.
+ * JRaft's own timers wake up a thousand times a second even if nothing is due; these sleep until a
+ * timeout is due. See {@link RestingTimer}.
  */
 @SPI(priority = 1)
 public final class EngineTimers extends DefaultRaftTimerFactory {
@@ -88,14 +89,16 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
         static final int MAX_CHECKS_PER_TIMEOUT = 3;
 
         /**
-         * The minimum time between pre-votes. With less, a node that cannot win would retry before another node had time to win.
+         * The minimum time between pre-votes. With less, a node that cannot win would retry before
+         * another node had time to win.
          */
         private static final long MIN_INTERVAL_MILLIS = 250;
 
         @Override
         public Timeout newTimeout(TimerTask check, long delay, TimeUnit unit) {
             long millis = unit.toMillis(delay);
-            long checks = Math.max(1, Math.min(MAX_CHECKS_PER_TIMEOUT, millis / MIN_INTERVAL_MILLIS));
+            long checks =
+                    Math.max(1, Math.min(MAX_CHECKS_PER_TIMEOUT, millis / MIN_INTERVAL_MILLIS));
             return timer.newTimeout(check, millis / checks, TimeUnit.MILLISECONDS);
         }
 
@@ -106,9 +109,9 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
     }
 
     /**
-     * Makes a leader skip a quorum check whose timer fires late. In a quorum check, the leader steps down if no majority has
-     * responded recently. But if the check comes late, this process was paused, and the responses
-     * may still be unread, so the decision is left to the next check.
+     * Makes a leader skip a quorum check whose timer fires late. In a quorum check, the leader
+     * steps down if no majority has responded recently. But if the check comes late, this process
+     * was paused, and the responses may still be unread, so the decision is left to the next check.
      */
     record QuorumChecks(Timer timer, LongSupplier nanoTime) implements Timer {
         static final Duration MAX_LATENESS = Duration.ofMillis(100);

@@ -8,7 +8,9 @@ public final class Heartbeats {
     private Heartbeats() {}
 
     /**
-     * Whether the request is a heartbeat. A heartbeat has no entries and no data field. If the data field is present but empty, the request is instead a probe for the end of the follower's log, and must not be reordered with requests that carry entries.
+     * Whether the request is a heartbeat. A heartbeat has no entries and no data field. If the data
+     * field is present but empty, the request is instead a probe for the end of the follower's log,
+     * and must not be reordered with requests that carry entries.
      */
     public static boolean isHeartbeat(Message request) {
         return request instanceof AppendEntriesRequest append

@@ -14,8 +14,9 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A timer that rests when idle: its thread sleeps until a timeout is due, and exits if none is pending. The engine never stops its JVM-wide timer, so the thread
- * would otherwise outlive the nodes embedded in an application.
+ * A timer that rests when idle: its thread sleeps until a timeout is due, and exits if none is
+ * pending. The engine never stops its JVM-wide timer, so the thread would otherwise outlive the
+ * nodes embedded in an application.
  */
 final class RestingTimer implements Timer {
     private static final Logger LOG = LoggerFactory.getLogger(RestingTimer.class);

@@ -32,7 +32,8 @@ final class RocksLibrary {
     /** The name prefix of a copy's directory. The process id and a random number follow. */
     private static final String PREFIX = Disks.SCRATCH_PREFIX + "rocksdb-";
 
-    private static final Pattern COPY_NAME_PATTERN = Pattern.compile(Pattern.quote(PREFIX) + "(\\d{1,18})-.*");
+    private static final Pattern COPY_NAME_PATTERN =
+            Pattern.compile(Pattern.quote(PREFIX) + "(\\d{1,18})-.*");
 
     private RocksLibrary() {}
 
@@ -90,7 +91,9 @@ final class RocksLibrary {
     }
 
     /**
-     * Whether another live process has this id. A copy with the current process's id may be left over from a dead process with the same id. Trying to delete it is safe, because Windows refuses to delete the copy that is loaded.
+     * Whether another live process has this id. A copy with the current process's id may be left
+     * over from a dead process with the same id. Trying to delete it is safe, because Windows
+     * refuses to delete the copy that is loaded.
      */
     private static boolean isOtherProcess(long pid) {
         return pid != ProcessHandle.current().pid() && ProcessHandle.of(pid).isPresent();

@@ -20,7 +20,10 @@ public final class SnapshotAddress {
                         + uri.substring(end);
     }
 
-    /** Returns the real address, by restoring the colons in an escaped address that the engine has parsed. */
+    /**
+     * Returns the real address, by restoring the colons in an escaped address that the engine has
+     * parsed.
+     */
     public static Endpoint real(Endpoint parsed) {
         String host = parsed.getIp();
         return host.startsWith("[") && host.indexOf('_') > 0

@@ -36,8 +36,8 @@ final class Alarm {
     }
 
     /**
-     * Stops the thread: the task does not run after this returns. The task itself must not call this
-     * method.
+     * Stops the thread: the task does not run after this returns. The task itself must not call
+     * this method.
      */
     void stop() {
         isStopped = true;

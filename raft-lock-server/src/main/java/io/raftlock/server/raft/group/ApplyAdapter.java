@@ -45,7 +45,10 @@ import java.util.function.Consumer;
 final class ApplyAdapter extends StateMachineAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ApplyAdapter.class);
 
-    /** The status code for a failed snapshot, which is retried later. Any code will do except EIO, which would make the engine stop the node. */
+    /**
+     * The status code for a failed snapshot, which is retried later. Any code will do except EIO,
+     * which would make the engine stop the node.
+     */
     private static final int SNAPSHOT_FAILED = -1;
 
     private final int newestFormat;

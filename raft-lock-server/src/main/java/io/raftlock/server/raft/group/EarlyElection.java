@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
  * Replaces a leader whose process has ended, without waiting for the election timeout. Owned by the
  * thread of its scheduler.
  *
- * <p>The surviving nodes notice the crash at nearly the same moment. They all grant pre-votes at once, but take
- * turns to request them, in the order of their addresses, which avoids most split votes. A request
- * can come before the others have noticed, so it is repeated at growing intervals. After an
- * election timeout the engine's own timers take over.
+ * <p>The surviving nodes notice the crash at nearly the same moment. They all grant pre-votes at
+ * once, but take turns to request them, in the order of their addresses, which avoids most split
+ * votes. A request can come before the others have noticed, so it is repeated at growing intervals.
+ * After an election timeout the engine's own timers take over.
  */
 final class EarlyElection {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
@@ -28,11 +28,16 @@ final class EarlyElection {
     private static final long FIRST_RETRY_MILLIS = 20;
 
     /**
-     * A vote without a winner after this long counts as split. The timeout doubles with each vote, to allow for slow disks.
+     * A vote without a winner after this long counts as split. The timeout doubles with each vote,
+     * to allow for slow disks.
      */
     static final long VOTE_TIMEOUT_MILLIS = 300;
 
-    /** The number of {@link #onSuspectedCrash} calls in one term after which the leader is assumed to be alive behind a firewall. A limit of one would be too low: a crashed leader's last request may be read after the first report, which restarts the election timeout. */
+    /**
+     * The number of {@link #onSuspectedCrash} calls in one term after which the leader is assumed
+     * to be alive behind a firewall. A limit of one would be too low: a crashed leader's last
+     * request may be read after the first report, which restarts the election timeout.
+     */
     static final int MAX_CRASH_REPORTS = 3;
 
     /** How long further crash reports in the same term are ignored. */

@@ -15,7 +15,10 @@ import java.util.List;
  * later heartbeat still denies pre-votes. After that, retries are left to the engine.
  */
 final class ElectionTimer {
-    /** The number of turns that fit in an election timeout. A turn must outlast a round trip, so its length scales with the timeout. */
+    /**
+     * The number of turns that fit in an election timeout. A turn must outlast a round trip, so its
+     * length scales with the timeout.
+     */
     private static final int TURNS_PER_TIMEOUT = 50;
 
     private final PeerId self;

@@ -9,13 +9,16 @@ import java.util.function.BooleanSupplier;
  *
  * <p>An entry costs far more than a command. Callers often send their next command as soon as their
  * entry is <i>settled</i> (its commands have their results), so the {@link Proposer}
- * <i>lingers</i>: it waits briefly to batch those next commands into one entry. The linger time is the last
- * entry's time in flight, within limits, and so adapts to the speed of the cluster. 
- * 
- * <p>With only a few callers, the proposer lingers only if all waiting commands would merely join a lock's queue. The holder's release often follows such commands, and can then share their entry instead of waiting behind it.
+ * <i>lingers</i>: it waits briefly to batch those next commands into one entry. The linger time is
+ * the last entry's time in flight, within limits, and so adapts to the speed of the cluster.
  *
- * <p>With slow disks or links, a caller that is out of step with the others would wait three times: for the entry in flight, for the linger time and for its own entry. When commits are slow, a small batch is
- * therefore held back for at most half the commit time.
+ * <p>With only a few callers, the proposer lingers only if all waiting commands would merely join a
+ * lock's queue. The holder's release often follows such commands, and can then share their entry
+ * instead of waiting behind it.
+ *
+ * <p>With slow disks or links, a caller that is out of step with the others would wait three times:
+ * for the entry in flight, for the linger time and for its own entry. When commits are slow, a
+ * small batch is therefore held back for at most half the commit time.
  */
 final class EntryPacing {
     /**

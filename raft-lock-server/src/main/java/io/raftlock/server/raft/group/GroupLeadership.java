@@ -112,7 +112,7 @@ final class GroupLeadership {
         return proposer.leaderTerm() != 0 && NodeInternals.leads(node.get());
     }
 
-/** Returns this node's current role and term, and the leader that it knows of. */
+    /** Returns this node's current role and term, and the leader that it knows of. */
     Leadership now() {
         // Read in this order: a node publishes itself as the leader before it accepts proposals.
         boolean isLeader = isLeading();
@@ -154,7 +154,8 @@ final class GroupLeadership {
                 new ReadIndexClosure(CONFIRM_TIMEOUT_MILLIS) {
                     @Override
                     public void run(Status status, long index, byte[] context) {
-                        // Switch threads: the callback may block until an entry is applied, and this thread must keep reading a peer's heartbeat responses.
+                        // Switch threads: the callback may block until an entry is applied, and
+                        // this thread must keep reading a peer's heartbeat responses.
                         callbacks.execute(
                                 () ->
                                         onResult.accept(

@@ -28,8 +28,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Tracks and changes the group's membership on this node. Reports no members until {@link #open} is called.
- * Thread-safe.
+ * Tracks and changes the group's membership on this node. Reports no members until {@link #open} is
+ * called. Thread-safe.
  */
 final class GroupMembers implements LogListener, AutoCloseable {
     private final GroupSettings settings;
@@ -41,13 +41,17 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private volatile @Nullable MemberViews views;
     private volatile @Nullable GraceKeeper graceKeeper;
 
-    /** Whether the node has finished joining. This decides how the node stops if a restored cluster has replaced its cluster: by failing startup if false, or through the fatal handler if true. */
+    /**
+     * Whether the node has finished joining. This decides how the node stops if a restored cluster
+     * has replaced its cluster: by failing startup if false, or through the fatal handler if true.
+     */
     private volatile boolean hasJoined;
 
     /**
      * Creates an instance with no members.
      *
-     * @param fatalHandler called when this node was removed from its cluster, and while the node waits for other members
+     * @param fatalHandler called when this node was removed from its cluster, and while the node
+     *     waits for other members
      */
     GroupMembers(GroupSettings settings, FatalHandler fatalHandler) {
         this.settings = settings;
@@ -71,7 +75,9 @@ final class GroupMembers implements LogListener, AutoCloseable {
 
     ClusterView view(Membership appliedMembership) {
         MemberViews currentViews = views;
-        return currentViews == null ? MemberViews.NONE : currentViews.of(appliedOrSaved(appliedMembership));
+        return currentViews == null
+                ? MemberViews.NONE
+                : currentViews.of(appliedOrSaved(appliedMembership));
     }
 
     private void onRemoved() {
@@ -98,7 +104,10 @@ final class GroupMembers implements LogListener, AutoCloseable {
         return directory;
     }
 
-    /** Sets the keeper that prevents a restored cluster from serving alongside the cluster that it replaced. */
+    /**
+     * Sets the keeper that prevents a restored cluster from serving alongside the cluster that it
+     * replaced.
+     */
     void setGraceKeeper(GraceKeeper keeper) {
         graceKeeper = keeper;
     }

@@ -32,8 +32,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Runs the group's stall detection ({@link ProgressWatch}) and snapshot postponement ({@link SnapshotHold}) on a
- * dedicated thread. Any thread may read the results, and never waits for the engine or the state.
+ * Runs the group's stall detection ({@link ProgressWatch}) and snapshot postponement ({@link
+ * SnapshotHold}) on a dedicated thread. Any thread may read the results, and never waits for the
+ * engine or the state.
  */
 final class GroupProgress implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupProgress.class);
@@ -68,7 +69,7 @@ final class GroupProgress implements AutoCloseable {
         this.disk = disk;
     }
 
-/** Sets the threads to watch for stalls, and the state size at which new locks are refused. */
+    /** Sets the threads to watch for stalls, and the state size at which new locks are refused. */
     void watchService(List<Executor> threads, long limitBytes) {
         servingThreads = List.copyOf(threads);
         stateLimitBytes = limitBytes;
@@ -114,7 +115,7 @@ final class GroupProgress implements AutoCloseable {
                 : new Leadership(localView.role(), localView.term(), false, reportedLeader);
     }
 
-/** Returns whether the cluster can currently grant locks, and which voters lag behind. */
+    /** Returns whether the cluster can currently grant locks, and which voters lag behind. */
     Response.Progress now() {
         ProgressWatch currentWatch = watch;
         boolean hasLeader = leadership().isServing(settings.nodeId());
@@ -153,7 +154,10 @@ final class GroupProgress implements AutoCloseable {
             long snapshotIndex = log.snapshot();
             replication.setSnapshot(snapshotIndex);
             boolean isPostponed =
-                    hold.shouldPostpone(replication.isFollowerCatchingUp(), snapshotIndex, System.nanoTime())
+                    hold.shouldPostpone(
+                                    replication.isFollowerCatchingUp(),
+                                    snapshotIndex,
+                                    System.nanoTime())
                             && !disk.get().isLow();
             node.getOptions()
                     .setSnapshotLogIndexMargin(

@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Function;
 
 /**
- * The leader, as last reported by the engine. Written by the apply thread, read by any thread. The leader is cached because asking the engine could block while the engine connects to a peer that is down.
+ * The leader, as last reported by the engine. Written by the apply thread, read by any thread. The
+ * leader is cached because asking the engine could block while the engine connects to a peer that
+ * is down.
  */
 final class LeaderHint {
-/** The leader's id, or an empty string if no leader is known, and the last reported term. */
+    /** The leader's id, or an empty string if no leader is known, and the last reported term. */
     record Hint(String leaderId, long term) {}
 
     /** What the engine reported: the address of another member, or that this node leads. */
@@ -25,14 +27,15 @@ final class LeaderHint {
      * Creates a hint with no known leader.
      *
      * @param memberIdAt returns the id of the member with that Raft address, or an empty string.
-     *     Called on each read, because a lagging node may start following a newly added member before learning that member's id
+     *     Called on each read, because a lagging node may start following a newly added member
+     *     before learning that member's id
      */
     LeaderHint(String nodeId, Function<Endpoint, String> memberIdAt) {
         this.nodeId = nodeId;
         this.memberIdAt = memberIdAt;
     }
 
-/** Returns the current hint. */
+    /** Returns the current hint. */
     Hint now() {
         Report lastReport = report;
         if (lastReport.isSelf) {

@@ -20,7 +20,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Speeds up the replacement of a leader that is silent ({@link ElectionTimer}), has crashed ({@link EarlyElection}) or is still replaying its log ({@link ReplayHandover}). All three run on one thread.
+ * Speeds up the replacement of a leader that is silent ({@link ElectionTimer}), has crashed ({@link
+ * EarlyElection}) or is still replaying its log ({@link ReplayHandover}). All three run on one
+ * thread.
  */
 final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
@@ -36,12 +38,18 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
         int timeoutMillis = node.getOptions().getElectionTimeoutMs();
         EarlyElection election = new EarlyElection(self, engine, timeoutMillis, this);
         new ElectionTimer(self, engine, timeoutMillis, this).start();
-        detector = new CrashDetector(transport, peer -> schedule(() -> election.onSuspectedCrash(peer), 0));
+        detector =
+                new CrashDetector(
+                        transport, peer -> schedule(() -> election.onSuspectedCrash(peer), 0));
         server.reportLeadersTo(detector, () -> schedule(handover::onFollowingLeader, 0));
-        node.addReplicatorStateListener(new ElectionListener(() -> schedule(handover::onElected, 0)));
+        node.addReplicatorStateListener(
+                new ElectionListener(() -> schedule(handover::onElected, 0)));
     }
 
-    /** Reports an election win without involving the apply thread, which may be far behind. A new leader creates a replicator for each follower, so the creation of a replicator signals a win. */
+    /**
+     * Reports an election win without involving the apply thread, which may be far behind. A new
+     * leader creates a replicator for each follower, so the creation of a replicator signals a win.
+     */
     private record ElectionListener(Runnable action) implements Replicator.ReplicatorStateListener {
         @Override
         public void onCreated(PeerId follower) {

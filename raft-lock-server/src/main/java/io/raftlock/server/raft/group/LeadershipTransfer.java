@@ -25,7 +25,10 @@ final class LeadershipTransfer {
 
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(1);
 
-    /** How long to wait for the successor's first commit. Exceeds the heartbeat interval, because in an idle group this node learns of the commit from a heartbeat. */
+    /**
+     * How long to wait for the successor's first commit. Exceeds the heartbeat interval, because in
+     * an idle group this node learns of the commit from a heartbeat.
+     */
     private static final Duration COMMIT_TIMEOUT = Duration.ofMillis(500);
 
     private static final Duration WARM_UP_TIME = Duration.ofMillis(200);
@@ -54,7 +57,12 @@ final class LeadershipTransfer {
                                         && transferTo(candidate, node, deadlinePassed));
     }
 
-    /** Returns the transfer targets in order of joining ({@link PeerId#getIdx}), since a recently added member is still warming up. If all joined together, the list starts with {@link PeerId#ANY_PEER}, for which the engine picks the member with the longest log. That member may be down, so the live members follow as fallbacks. */
+    /**
+     * Returns the transfer targets in order of joining ({@link PeerId#getIdx}), since a recently
+     * added member is still warming up. If all joined together, the list starts with {@link
+     * PeerId#ANY_PEER}, for which the engine picks the member with the longest log. That member may
+     * be down, so the live members follow as fallbacks.
+     */
     private static List<PeerId> candidates(Node node) {
         PeerId self = node.getNodeId().getPeerId();
         List<PeerId> others =
@@ -70,8 +78,9 @@ final class LeadershipTransfer {
 
     /**
      * As {@link #transfer}, for a node that is about to stop. The node keeps running until the
-     * successor has committed an entry, since the majority may need this node. It then waits a little longer: if both nodes share a machine, this node's shutdown would slow the successor, which is still
-     * warming up.
+     * successor has committed an entry, since the majority may need this node. It then waits a
+     * little longer: if both nodes share a machine, this node's shutdown would slow the successor,
+     * which is still warming up.
      */
     boolean transferBeforeStop(Node node, BooleanSupplier deadlinePassed) {
         if (!node.isLeader()) {

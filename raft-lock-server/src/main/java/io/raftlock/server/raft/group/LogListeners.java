@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * The listeners and the observers of the log. If one of them fails, the node stops: clients or
- * timers could wait forever for a missed event, and an audit would have a gap. Used by the
- * apply thread.
+ * timers could wait forever for a missed event, and an audit would have a gap. Used by the apply
+ * thread.
  */
 final class LogListeners {
     private final List<LogListener> listeners;

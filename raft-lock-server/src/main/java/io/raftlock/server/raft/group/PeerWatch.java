@@ -26,15 +26,20 @@ final class PeerWatch {
         this.executor = executor;
     }
 
-/** Returns whether each peer is reachable, by member id. */
+    /** Returns whether each peer is reachable, by member id. */
     synchronized SortedMap<String, Boolean> peers() {
         if (latestQuery.isDone()) {
             try {
-                latestQuery = CompletableFuture.runAsync(() -> lastResult = reachabilityQuery.get(), executor);
+                latestQuery =
+                        CompletableFuture.runAsync(
+                                () -> lastResult = reachabilityQuery.get(), executor);
             } catch (RejectedExecutionException stopped) {
                 return lastResult;
             }
-            latestQuery.copy().completeOnTimeout(null, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
+            latestQuery
+                    .copy()
+                    .completeOnTimeout(null, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
         }
         return lastResult;
     }

@@ -32,8 +32,9 @@ import java.util.function.Predicate;
  * <p>There is no dedicated appender thread, because waking it would delay every response. A thread
  * that proposes a command, or learns that an entry is settled (each of its commands has a {@link
  * Verdict}), appends what is due according to the {@link EntryPacing}. Only one thread appends at a
- * time; the others leave their commands to that thread and do not wait. The number of entries in flight is
- * limited, so commands accumulate while the log is busy, and are appended singly while it is idle.
+ * time; the others leave their commands to that thread and do not wait. The number of entries in
+ * flight is limited, so commands accumulate while the log is busy, and are appended singly while it
+ * is idle.
  *
  * <p>The number of outstanding commands is limited here, below the limits of the engine, which
  * spends a thread on each refusal.
@@ -42,9 +43,9 @@ final class Proposer {
     private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
 
     /**
-     * How far the leader's own commands, such as expiries, may exceed {@link #maxOutstanding}: if clients crowded them
-     * out, nothing would expire. The leader has at most 512 commands of each of four kinds in
-     * flight, and a few others.
+     * How far the leader's own commands, such as expiries, may exceed {@link #maxOutstanding}: if
+     * clients crowded them out, nothing would expire. The leader has at most 512 commands of each
+     * of four kinds in flight, and a few others.
      */
     static final int RESERVED_FOR_LEADER = 2_560;
 
@@ -87,7 +88,8 @@ final class Proposer {
     private volatile boolean hasStoppedAppending;
 
     /**
-     * Fires when a batch that the pacing has delayed becomes due. Polling every 2 ms instead would delay entries by up to 2 ms.
+     * Fires when a batch that the pacing has delayed becomes due. Polling every 2 ms instead would
+     * delay entries by up to 2 ms.
      */
     private final Alarm alarm = new Alarm(this::appendOffered, "raft-proposer");
 
@@ -103,7 +105,8 @@ final class Proposer {
     /**
      * Creates a proposer that is not yet started.
      *
-     * @param wouldOnlyQueue returns whether a command would only join a lock's queue if it were applied now
+     * @param wouldOnlyQueue returns whether a command would only join a lock's queue if it were
+     *     applied now
      * @param refusalExecutor delivers the verdicts of commands that were not appended
      */
     Proposer(
@@ -328,7 +331,8 @@ final class Proposer {
 
     private void append(List<Proposal> batch) {
         long term = batch.get(0).term();
-        Entry entry = new Entry(nextTimestamp(term), batch.stream().map(Proposal::command).toList());
+        Entry entry =
+                new Entry(nextTimestamp(term), batch.stream().map(Proposal::command).toList());
         PendingEntry pending =
                 new PendingEntry(term, entry, batch, refusalExecutor, this::onSettled);
         inFlight.add(pending);

@@ -138,8 +138,8 @@ public final class RaftGroup implements ReplicatedLog {
     // -- start
 
     /**
-     * Makes a restored cluster raise its fencing tokens above {@code floor} during the restore grace period. Must be called
-     * before {@link #start}.
+     * Makes a restored cluster raise its fencing tokens above {@code floor} during the restore
+     * grace period. Must be called before {@link #start}.
      */
     public void liftTokensAbove(LongSupplier floor) {
         tokenFloor = floor;
@@ -151,8 +151,8 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     /**
-     * Extends the health checks to the threads and the memory that a leader needs to serve clients. Must be called
-     * before {@link #start}.
+     * Extends the health checks to the threads and the memory that a leader needs to serve clients.
+     * Must be called before {@link #start}.
      *
      * @param threads the serving threads to watch for stalls
      * @param stateLimitBytes the state size at which the leader refuses new locks
@@ -354,7 +354,10 @@ public final class RaftGroup implements ReplicatedLog {
                 && state.read(machine -> machine.wouldQueue(acquire));
     }
 
-    /** Appends arbitrary bytes as an entry, for tests that need an entry that no release would write. */
+    /**
+     * Appends arbitrary bytes as an entry, for tests that need an entry that no release would
+     * write.
+     */
     void appendRaw(byte[] bytes) {
         runningNode().apply(new Task(ByteBuffer.wrap(bytes), null));
     }
@@ -497,7 +500,8 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     /**
-     * Takes a snapshot now, unless the engine has applied nothing since the last snapshot. A batch that is still being applied does not count. The callback runs on an engine thread.
+     * Takes a snapshot now, unless the engine has applied nothing since the last snapshot. A batch
+     * that is still being applied does not count. The callback runs on an engine thread.
      */
     void takeSnapshot(Consumer<Boolean> onDone) {
         Node currentNode = node;

@@ -7,8 +7,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Hands over leadership if this node wins an election while far behind in applying its log, as
- * after a restart. The node could serve clients only after replaying the log, which may outlast the clients' sessions.
- * Owned by the thread of its scheduler.
+ * after a restart. The node could serve clients only after replaying the log, which may outlast the
+ * clients' sessions. Owned by the thread of its scheduler.
  *
  * <p>Staying out of the election would not work: the node may have the longest log, and so be the
  * only one that can win. The node therefore leads until it has replicated that log to a majority.
@@ -51,7 +51,9 @@ final class ReplayHandover {
     /** Called when this node wins an election, possibly more than once per term. */
     void onElected() {
         long term = engine.term();
-        if (hasFollowedLeader && term != checkedTerm && scheduler.nowMillis() >= holdOffUntilMillis) {
+        if (hasFollowedLeader
+                && term != checkedTerm
+                && scheduler.nowMillis() >= holdOffUntilMillis) {
             checkedTerm = term;
             scheduler.schedule(() -> check(term, 1), CHECK_MILLIS);
         }

@@ -34,13 +34,16 @@ final class ReplicatedState {
     /**
      * Creates an empty state.
      *
-     * @param onMembershipChanged called on the apply thread with each new membership; must not block
+     * @param onMembershipChanged called on the apply thread with each new membership; must not
+     *     block
      */
     ReplicatedState(Consumer<Membership> onMembershipChanged) {
         this.onMembershipChanged = onMembershipChanged;
     }
 
-    /** Sets the observer of changes to lock holds. Must be called before the apply thread starts. */
+    /**
+     * Sets the observer of changes to lock holds. Must be called before the apply thread starts.
+     */
     void observeHolds(HoldObserver newObserver) {
         observer = newObserver;
         machine.reports().sendTo(newObserver);
@@ -101,7 +104,7 @@ final class ReplicatedState {
         return membership;
     }
 
-/** Returns the time left in the restore grace period. */
+    /** Returns the time left in the restore grace period. */
     long graceLeftMillis() {
         return graceLeftMillis;
     }

@@ -11,8 +11,9 @@ import io.raftlock.server.raft.transport.Replication;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Stops this node if its log is shorter than what it has acknowledged to the leader, as after a disk rollback. The node's vote could
- * otherwise elect a leader that lacks committed entries. Thread-safe.
+ * Stops this node if its log is shorter than what it has acknowledged to the leader, as after a
+ * disk rollback. The node's vote could otherwise elect a leader that lacks committed entries.
+ * Thread-safe.
  */
 final class RollbackGuard {
     private final String self;
@@ -28,7 +29,10 @@ final class RollbackGuard {
         this.failures = failures;
     }
 
-/** Returns whether the log still has every entry that this node has acknowledged, according to the leader's request. If not, stops the node. */
+    /**
+     * Returns whether the log still has every entry that this node has acknowledged, according to
+     * the leader's request. If not, stops the node.
+     */
     boolean isLogIntact(AppendEntriesRequest request) {
         long acknowledgedIndex = Replication.acknowledgedIndex(request);
         // Read the index before the term: a newer leader raises the term first, and may then

@@ -3,15 +3,18 @@ package io.raftlock.server.raft.group;
 import java.time.Duration;
 
 /**
- * Puts snapshots on hold while a follower catches up. A snapshot truncates the log that the follower
- * needs next, so on a slow link the follower would receive one snapshot after another. Owned by one
- * thread.
+ * Puts snapshots on hold while a follower catches up. A snapshot truncates the log that the
+ * follower needs next, so on a slow link the follower would receive one snapshot after another.
+ * Owned by one thread.
  */
 final class SnapshotHold {
     /** Bounds the growth of the log for a follower that never catches up. */
     static final Duration MAX_POSTPONEMENT = Duration.ofMinutes(15);
 
-    /** How long the hold lasts after a follower was last seen catching up. Covers the gap between the end of a snapshot transfer and the first entries sent after it. */
+    /**
+     * How long the hold lasts after a follower was last seen catching up. Covers the gap between
+     * the end of a snapshot transfer and the first entries sent after it.
+     */
     private static final Duration LINGER = Duration.ofSeconds(2);
 
     private boolean isHoldNeeded;

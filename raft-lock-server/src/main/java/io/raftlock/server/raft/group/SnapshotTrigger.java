@@ -10,7 +10,8 @@ final class SnapshotTrigger {
     static final long MIN_COMMANDS = 300_000;
 
     /**
-     * Scales the threshold with the size of the state, since a larger state takes longer to write. The cost of a snapshot thus stays proportional to the replay time that it saves.
+     * Scales the threshold with the size of the state, since a larger state takes longer to write.
+     * The cost of a snapshot thus stays proportional to the replay time that it saves.
      */
     private static final long COMMANDS_PER_RECORD = 2;
 

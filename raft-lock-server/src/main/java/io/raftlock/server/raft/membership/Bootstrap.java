@@ -16,11 +16,15 @@ import java.util.function.Supplier;
  * Decides how a node without a cluster becomes a member of one. A pure function of the node's
  * {@link Enrollment} and of its peers' answers.
  *
- * <p>The configured node whose id sorts first invites all others, and each saves the invitation before it
- * answers. When all have answered, the inviter becomes a member. Each of the others becomes a
- * member as soon as it hears from a node that is already a member. This ensures that:
- * 
- * <ul><li>a cluster is bootstrapped once, by all its members together;<li>a node that is not a member has never voted;<li>any member recognises a node that returns with an empty disk.</ul>
+ * <p>The configured node whose id sorts first invites all others, and each saves the invitation
+ * before it answers. When all have answered, the inviter becomes a member. Each of the others
+ * becomes a member as soon as it hears from a node that is already a member. This ensures that:
+ *
+ * <ul>
+ *   <li>a cluster is bootstrapped once, by all its members together;
+ *   <li>a node that is not a member has never voted;
+ *   <li>any member recognises a node that returns with an empty disk.
+ * </ul>
  *
  * @param nodeId this node's id
  * @param newClusterId generates the id of a new cluster
@@ -64,7 +68,7 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
         }
     }
 
-/** What the node must do next. */
+    /** What the node must do next. */
     sealed interface Step {
         /** Ask the peers again a little later. */
         record Wait(String forWhat) implements Step {}
@@ -139,7 +143,9 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
     }
 
     /**
-     * Returns the next step if a member has answered, or else null. One answer is enough, since any member knows whether this node was invited with its current disk. If several members answer, uses the answer with the highest {@link Origin#epoch}, and breaks ties by membership version.
+     * Returns the next step if a member has answered, or else null. One answer is enough, since any
+     * member knows whether this node was invited with its current disk. If several members answer,
+     * uses the answer with the highest {@link Origin#epoch}, and breaks ties by membership version.
      */
     private @Nullable Step joinOrRefuse(Enrollment ownEnrollment, Map<String, Answer> answers) {
         String reporterId = "";
@@ -199,7 +205,8 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
         boolean isInviting =
                 ownEnrollment.state() == State.INVITED && ownEnrollment.members().equals(invitees);
         if (!isInviting) {
-            return new Step.Invite(ownEnrollment.withState(State.INVITED, newClusterId.get(), invitees));
+            return new Step.Invite(
+                    ownEnrollment.withState(State.INVITED, newClusterId.get(), invitees));
         }
         boolean haveAllAccepted =
                 answers.values().stream()
@@ -207,7 +214,8 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
                                 answer ->
                                         isInvited(answer.introduction(), ownEnrollment.cluster()));
         return haveAllAccepted
-                ? new Step.Join(ownEnrollment.withState(State.MEMBER, ownEnrollment.cluster(), invitees))
+                ? new Step.Join(
+                        ownEnrollment.withState(State.MEMBER, ownEnrollment.cluster(), invitees))
                 : new Step.Invite(ownEnrollment);
     }
 

@@ -18,9 +18,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A survey of which nodes of a cluster are still running, taken from a machine whose own node is supposed to be stopped.
+ * A survey of which nodes of a cluster are still running, taken from a machine whose own node is
+ * supposed to be stopped.
  *
- * @param isSelfRunning whether this machine's node is in fact running. The lock on the data directory cannot show this, because a node that is waiting for a cluster has not taken that lock
+ * @param isSelfRunning whether this machine's node is in fact running. The lock on the data
+ *     directory cannot show this, because a node that is waiting for a cluster has not taken that
+ *     lock
  * @param running the nodes that respond as cluster members, each as "id at address"
  * @param unresponsive the nodes that accept a connection but do not identify themselves; they may
  *     be paused or use different certificates
@@ -32,7 +35,9 @@ public record Census(
         List<String> running,
         List<String> unresponsive,
         List<String> silent) {
-    /** The maximum number of times to query the nodes, as a busy or starting node can miss a query. */
+    /**
+     * The maximum number of times to query the nodes, as a busy or starting node can miss a query.
+     */
     private static final int MAX_ROUNDS = 4;
 
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;

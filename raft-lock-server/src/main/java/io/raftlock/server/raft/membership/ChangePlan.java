@@ -159,8 +159,9 @@ sealed interface ChangePlan {
     }
 
     /**
-     * Cancels one addition, along with the removal of any member that the new node was to replace. Other additions are unaffected. If the new node has already contacted the cluster, it may have just become a voter, so it is removed like a
-     * voter.
+     * Cancels one addition, along with the removal of any member that the new node was to replace.
+     * Other additions are unaffected. If the new node has already contacted the cluster, it may
+     * have just become a voter, so it is removed like a voter.
      */
     private static ChangePlan cancel(Membership current, MembershipStep.Add add) {
         MembershipStep removal = new MembershipStep.Remove(add.member().id());
@@ -188,7 +189,8 @@ sealed interface ChangePlan {
         if (pendingAddition.isPresent()) {
             return replacement.id().equals(id)
                     ? update(current, replacement, aliveIds)
-                    : replacePendingAddition(withoutStep(current, pendingAddition.get()), replacement);
+                    : replacePendingAddition(
+                            withoutStep(current, pendingAddition.get()), replacement);
         }
         MemberRecord oldMember = current.voter(id).orElse(null);
         if (oldMember == null) {
@@ -209,7 +211,8 @@ sealed interface ChangePlan {
         return removeAndAdd(current, oldMember, newIncarnation(current, replacement, ""), aliveIds);
     }
 
-    private static ChangePlan replacePendingAddition(Membership afterCancellation, MemberAddresses replacement) {
+    private static ChangePlan replacePendingAddition(
+            Membership afterCancellation, MemberAddresses replacement) {
         ChangePlan plan = add(afterCancellation, replacement, List.of());
         return plan instanceof Nothing ? new Next(afterCancellation) : plan;
     }
@@ -328,7 +331,10 @@ sealed interface ChangePlan {
         return null;
     }
 
-/** Creates a member record with the next incarnation number, which distinguishes it from earlier members at the same address. The disk id is empty if it is not known yet. */
+    /**
+     * Creates a member record with the next incarnation number, which distinguishes it from earlier
+     * members at the same address. The disk id is empty if it is not known yet.
+     */
     private static MemberRecord newIncarnation(
             Membership current, MemberAddresses member, String disk) {
         return new MemberRecord(

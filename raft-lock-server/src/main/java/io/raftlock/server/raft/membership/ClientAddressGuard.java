@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 
 /**
  * Keeps a node from leading while its replicated client address differs from its configured one.
- * Either address could be the right one, and nodes cannot always reach client addresses to test them. The node therefore transfers leadership to a voter without such a mismatch. Owned by the {@link MembershipChanger}
- * thread.
+ * Either address could be the right one, and nodes cannot always reach client addresses to test
+ * them. The node therefore transfers leadership to a voter without such a mismatch. Owned by the
+ * {@link MembershipChanger} thread.
  */
 final class ClientAddressGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ClientAddressGuard.class);
@@ -75,7 +76,8 @@ final class ClientAddressGuard {
     }
 
     /**
-     * Returns a reason to refuse the update if no voter would be fit to lead afterwards. A voter is fit to lead if it is reachable and has no address mismatch.
+     * Returns a reason to refuse the update if no voter would be fit to lead afterwards. A voter is
+     * fit to lead if it is reachable and has no address mismatch.
      */
     static Optional<String> objectionToUpdate(
             List<MemberView> members, MemberAddresses newAddresses) {

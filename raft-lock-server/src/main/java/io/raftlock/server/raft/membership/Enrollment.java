@@ -79,7 +79,10 @@ record Enrollment(
         return state == State.MEMBER;
     }
 
-    /** Whether this node has never found an existing cluster. Only such a node may help to bootstrap a new cluster. */
+    /**
+     * Whether this node has never found an existing cluster. Only such a node may help to bootstrap
+     * a new cluster.
+     */
     boolean hasSeenNoCluster() {
         return state == State.EMPTY || state == State.INVITED;
     }

@@ -10,7 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The identity of the founding (first) member of a cluster that starts from an existing state, such as a backup.
+ * The identity of the founding (first) member of a cluster that starts from an existing state, such
+ * as a backup.
  *
  * @param disk the random id of its data directory
  * @param membershipText the content of its membership file

@@ -13,10 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Restarts the restore grace period, during which a restored cluster grants no locks. The period must restart whenever the replaced cluster (the <i>predecessor</i>) may have served clients:
- * 
- * <ul><li>when a node of the predecessor responds;<li>when a new leader takes over, since no leader was watching for the predecessor until then.</ul>
- * 
+ * Restarts the restore grace period, during which a restored cluster grants no locks. The period
+ * must restart whenever the replaced cluster (the <i>predecessor</i>) may have served clients:
+ *
+ * <ul>
+ *   <li>when a node of the predecessor responds;
+ *   <li>when a new leader takes over, since no leader was watching for the predecessor until then.
+ * </ul>
+ *
  * <p>Each restart also raises future fencing tokens above any token issued so far by any cluster.
  * Thread-safe; the work runs on the executor.
  */
@@ -107,7 +111,7 @@ public final class GraceKeeper {
         }
     }
 
-/** Saves the current base of the fencing tokens as this cluster's {@link Origin#epoch}. */
+    /** Saves the current base of the fencing tokens as this cluster's {@link Origin#epoch}. */
     private void saveEpoch() {
         registry.raiseEpoch(log.read(LockStateMachine::epochBase));
     }

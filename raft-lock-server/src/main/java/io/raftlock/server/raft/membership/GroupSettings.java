@@ -41,7 +41,7 @@ public record GroupSettings(
      * How a node talks to its peers.
      *
      * @param bindHost address to listen on, or empty for the member's own host
- * @param faults the network faults to inject, for tests
+     * @param faults the network faults to inject, for tests
      */
     public record Network(String bindHost, TransportSecurity security, LinkFaults faults) {
         public static final Network PLAIN =
@@ -52,7 +52,7 @@ public record GroupSettings(
         members = List.copyOf(members);
     }
 
-/** Returns this node's entry in {@link #members}. */
+    /** Returns this node's entry in {@link #members}. */
     public Member self() throws NodeStartException {
         return members.stream()
                 .filter(member -> member.id().equals(nodeId))

@@ -6,7 +6,8 @@ import java.util.List;
  * Identifies a node in the first request and response on each peer connection.
  *
  * @param group name of the cluster, as configured
- * @param isInvitation whether the receiver should save {@code enrollment} as its own, while keeping its own disk id
+ * @param isInvitation whether the receiver should save {@code enrollment} as its own, while keeping
+ *     its own disk id
  */
 record Introduction(String group, String nodeId, boolean isInvitation, Enrollment enrollment) {
     private static final String GROUP = "group=";

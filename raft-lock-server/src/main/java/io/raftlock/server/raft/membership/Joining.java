@@ -31,8 +31,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Joins a node to its cluster before the Raft engine starts, by polling the peers and taking the steps that {@link Bootstrap} chooses. Until a new node is invited to a cluster, it saves nothing but its disk id. Used by the thread
- * that starts the node; only the {@link #registry()} is shared with other threads.
+ * Joins a node to its cluster before the Raft engine starts, by polling the peers and taking the
+ * steps that {@link Bootstrap} chooses. Until a new node is invited to a cluster, it saves nothing
+ * but its disk id. Used by the thread that starts the node; only the {@link #registry()} is shared
+ * with other threads.
  */
 public final class Joining {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
@@ -181,7 +183,8 @@ public final class Joining {
         // Lock the directory before checking the address, so that a second process is told that the
         // directory is in use, even if its address is wrong too.
         DataDirectory dataDirectory = directory();
-        successorCheckAnswers.forEach(answer -> answer.ifIntroduced(registry::checkClusterRelation));
+        successorCheckAnswers.forEach(
+                answer -> answer.ifIntroduced(registry::checkClusterRelation));
         if (registry.enrollment().isMember()
                 && registry.enrollment().version() > 0
                 && !isAtKnownAddress()) {
@@ -191,9 +194,11 @@ public final class Joining {
     }
 
     /**
-     * Asks the other nodes whether this cluster has a successor: a restored cluster that replaces it. This happens before
-     * the engine starts, so that members of a replaced cluster cannot elect a leader first. A
-     * running member of the same cluster has already made this check, so once such a member answers, the remaining answers are not awaited. Writes nothing: {@link #join} acts on the answers.
+     * Asks the other nodes whether this cluster has a successor: a restored cluster that replaces
+     * it. This happens before the engine starts, so that members of a replaced cluster cannot elect
+     * a leader first. A running member of the same cluster has already made this check, so once
+     * such a member answers, the remaining answers are not awaited. Writes nothing: {@link #join}
+     * acts on the answers.
      *
      * <p>Must be called before the node binds its port. A bound port does not respond until the
      * engine runs, so nodes that start together would wait for each other.
@@ -278,8 +283,8 @@ public final class Joining {
 
     /**
      * Returns the initial voters of a new cluster; the configuration in an existing log takes
-     * precedence. A node that was added later gets an empty configuration, so it does not vote until it hears from
-     * the leader.
+     * precedence. A node that was added later gets an empty configuration, so it does not vote
+     * until it hears from the leader.
      */
     public Configuration firstMembers() {
         Enrollment now = registry.enrollment();
@@ -320,7 +325,9 @@ public final class Joining {
         while (!registry.enrollment().isMember() && !registry.isSuperseded()) {
             Enrollment ownEnrollment = registry.enrollment();
             Step step =
-                    bootstrap.next(ownEnrollment, inquiry.ask(configuredAndDiscoveredPeers(), registry.own()));
+                    bootstrap.next(
+                            ownEnrollment,
+                            inquiry.ask(configuredAndDiscoveredPeers(), registry.own()));
             if (step instanceof Step.Join join) {
                 registry.saveAndAdopt(ownEnrollment, join.member());
             } else if (step instanceof Step.Invite invite) {
@@ -385,7 +392,8 @@ public final class Joining {
     }
 
     /**
-     * Returns the configured peers and any member that has connected to this node and lists it as a member. A cluster that has grown or moved may run on nodes missing from the configuration.
+     * Returns the configured peers and any member that has connected to this node and lists it as a
+     * member. A cluster that has grown or moved may run on nodes missing from the configuration.
      */
     private Map<String, Endpoint> configuredAndDiscoveredPeers() {
         Map<String, Endpoint> nodes = new HashMap<>(configuredPeers());

@@ -21,9 +21,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Tracks the cluster's members and their disk ids (the random ids of their data directories), and refuses messages from all other nodes. A member that
- * comes back with a different disk has forgotten its acknowledged entries and its vote, so its
- * requests and responses are ignored even if it considers itself a member. Thread-safe.
+ * Tracks the cluster's members and their disk ids (the random ids of their data directories), and
+ * refuses messages from all other nodes. A member that comes back with a different disk has
+ * forgotten its acknowledged entries and its vote, so its requests and responses are ignored even
+ * if it considers itself a member. Thread-safe.
  *
  * <p>The members come from the replicated state. A node that lags behind also learns them from
  * peers that have applied more of the log: the newest version wins.
@@ -56,7 +57,9 @@ public final class MemberRegistry implements Introductions {
      */
     private volatile Enrollment enrollment;
 
-    /** The last peer that connected and listed this node as a member before this node had joined. */
+    /**
+     * The last peer that connected and listed this node as a member before this node had joined.
+     */
     private volatile @Nullable Introduction discoveredPeer;
 
     private volatile Consumer<String> predecessorListener = node -> {};
@@ -118,12 +121,14 @@ public final class MemberRegistry implements Introductions {
     /** Saves the cluster's {@link Origin#epoch} if it has increased. May block on disk I/O. */
     synchronized void raiseEpoch(long epoch) {
         if (enrollment.isMember() && epoch > enrollment.origin().epoch()) {
-            boolean unused = save(enrollment.withOrigin(enrollment.origin().withEpochAtLeast(epoch)));
+            boolean unused =
+                    save(enrollment.withOrigin(enrollment.origin().withEpochAtLeast(epoch)));
         }
     }
 
     /**
-     * Stops this node if the peer's cluster has replaced this cluster. If this cluster has replaced the peer's, notifies the {@link #setPredecessorListener} listener.
+     * Stops this node if the peer's cluster has replaced this cluster. If this cluster has replaced
+     * the peer's, notifies the {@link #setPredecessorListener} listener.
      */
     void checkClusterRelation(Introduction peer) {
         switch (Relation.of(new Introduction(clusterName, nodeId, false, enrollment), peer)) {
@@ -138,7 +143,8 @@ public final class MemberRegistry implements Introductions {
         if (enrollment.isMember()) {
             LOG.warn("Node {} belongs to a restored cluster that replaces this one", successor);
             Enrollment next =
-                    enrollment.withState(State.SUPERSEDED, enrollment.cluster(), enrollment.members());
+                    enrollment.withState(
+                            State.SUPERSEDED, enrollment.cluster(), enrollment.members());
             boolean unused = save(next);
             enrollment = next;
             onRemoved.run();
@@ -182,7 +188,12 @@ public final class MemberRegistry implements Introductions {
         }
     }
 
-    /** Returns the members saved on this node's disk. Members that are still being added appear as voters, which could make a change look complete. The result is therefore given a lower version than any replicated membership, so that a caller that asks several nodes prefers the other responses. */
+    /**
+     * Returns the members saved on this node's disk. Members that are still being added appear as
+     * voters, which could make a change look complete. The result is therefore given a lower
+     * version than any replicated membership, so that a caller that asks several nodes prefers the
+     * other responses.
+     */
     public Membership saved() {
         Enrollment ownEnrollment = enrollment;
         return ownEnrollment.version() == 0
@@ -246,7 +257,7 @@ public final class MemberRegistry implements Introductions {
         }
     }
 
-/** Whether the peer lists this node as a member, although this node has not joined yet. */
+    /** Whether the peer lists this node as a member, although this node has not joined yet. */
     private boolean isAwaitedBy(Introduction peer) {
         Enrollment ownEnrollment = enrollment;
         return !ownEnrollment.isMember()
@@ -257,7 +268,10 @@ public final class MemberRegistry implements Introductions {
                         peer.enrollment());
     }
 
-    /** Returns the last peer that connected and listed this node as a member before this node had joined. That peer may be missing from this node's configuration. */
+    /**
+     * Returns the last peer that connected and listed this node as a member before this node had
+     * joined. That peer may be missing from this node's configuration.
+     */
     Optional<Introduction> discoveredPeer() {
         return Optional.ofNullable(discoveredPeer);
     }

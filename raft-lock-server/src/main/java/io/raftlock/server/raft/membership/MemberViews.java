@@ -62,7 +62,8 @@ public final class MemberViews {
                 member.addresses().id().equals(nodeId)
                         ? Optional.of(clientAddress)
                         : pings.replyOf(Peers.endpoint(member.addresses().raft()));
-        return new MemberView(member, advertisedClientAddress.isPresent(), advertisedClientAddress.orElse(""));
+        return new MemberView(
+                member, advertisedClientAddress.isPresent(), advertisedClientAddress.orElse(""));
     }
 
     /** Returns the voters, and then the members that are being added. */

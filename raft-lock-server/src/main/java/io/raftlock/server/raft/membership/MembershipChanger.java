@@ -84,7 +84,10 @@ public final class MembershipChanger implements AutoCloseable {
     private boolean isAdvanceScheduled;
     private boolean isEngineBusy;
 
-    /** The last membership whose first pending step the engine has carried out. Until the membership version changes, that step still has to be recorded in the replicated state. */
+    /**
+     * The last membership whose first pending step the engine has carried out. Until the membership
+     * version changes, that step still has to be recorded in the replicated state.
+     */
     private @Nullable Membership confirmedMembership;
 
     /** The last logged reason for waiting on each new member, by id. */
@@ -152,7 +155,8 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     /**
-     * Runs {@code task} on the owning thread, or {@code onRejected} on the calling thread after shutdown.
+     * Runs {@code task} on the owning thread, or {@code onRejected} on the calling thread after
+     * shutdown.
      */
     private void execute(Runnable task, Runnable onRejected) {
         try {
@@ -280,7 +284,7 @@ public final class MembershipChanger implements AutoCloseable {
         }
     }
 
-/** Checks this node's client address and, on the leader, works on the next pending step. */
+    /** Checks this node's client address and, on the leader, works on the next pending step. */
     private void advance() {
         long term = group.leaderTerm();
         Membership current = group.membership();
@@ -387,7 +391,8 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     /** Takes the next step of the first addition; returns false if its node is not ready for it. */
-    private boolean advanceAddition(long term, Membership current, MemberRecord member, Answer answer) {
+    private boolean advanceAddition(
+            long term, Membership current, MemberRecord member, Answer answer) {
         Introduction introduction = answer.introduction();
         if (introduction == null || !introduction.nodeId().equals(member.id())) {
             logWait(

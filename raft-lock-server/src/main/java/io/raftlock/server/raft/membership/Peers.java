@@ -7,7 +7,8 @@ import io.raftlock.server.lock.MemberRecord;
 
 /**
  * Converts members to the engine's peer ids, which consist of an address and an {@linkplain
- * MemberRecord#incarnation incarnation}. The incarnation distinguishes members that have used the same address.
+ * MemberRecord#incarnation incarnation}. The incarnation distinguishes members that have used the
+ * same address.
  */
 final class Peers {
     private Peers() {}

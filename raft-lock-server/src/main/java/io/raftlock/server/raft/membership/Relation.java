@@ -5,7 +5,9 @@ import io.raftlock.server.raft.membership.Enrollment.State;
 
 /**
  * How a peer's cluster relates to this node's. Two clusters compete for the same clients if they
- * have the same name, and either cluster lists a node of the other as its own member, with the same id and address. Only then may one cluster shut down the other: a name alone, or a reused IP address, proves nothing.
+ * have the same name, and either cluster lists a node of the other as its own member, with the same
+ * id and address. Only then may one cluster shut down the other: a name alone, or a reused IP
+ * address, proves nothing.
  */
 enum Relation {
     /** The peer is in the same cluster, an unrelated one, or none. */

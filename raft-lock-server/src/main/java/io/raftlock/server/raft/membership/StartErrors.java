@@ -24,7 +24,9 @@ public final class StartErrors {
                 .formatted(settings.nodeId(), settings.storage().directory());
     }
 
-    /** Returns an error that stops the node for good: restarting with the same data cannot succeed. */
+    /**
+     * Returns an error that stops the node for good: restarting with the same data cannot succeed.
+     */
     public static NodeStartException forGood(String message) {
         return new NodeStartException(message, new NodeRemovedException(message));
     }

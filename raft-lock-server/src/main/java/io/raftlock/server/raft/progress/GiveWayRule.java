@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides when a slow leader gives way, that is, hands leadership over to another voter. It does so when its <i>delay</i> (the age of its pending work) is too long, and other voters with much shorter delays form a majority. Reads no clock.
+ * Decides when a slow leader gives way, that is, hands leadership over to another voter. It does so
+ * when its <i>delay</i> (the age of its pending work) is too long, and other voters with much
+ * shorter delays form a majority. Reads no clock.
  *
  * <p>Some causes, such as low bandwidth on all links, affect whichever node leads. Each handover
  * therefore quadruples the tolerated delay on all nodes, until a leader has been healthy for a
@@ -23,11 +25,15 @@ final class GiveWayRule {
     private static final long MAX_REPORT_AGE_MILLIS = 1_500;
     private static final long RECOVERY_MILLIS = 3_000;
 
-/** The number of handovers in the cluster since it last had a healthy leader. */
+    /** The number of handovers in the cluster since it last had a healthy leader. */
     private int handovers;
+
     private long lastUnhealthyMillis;
 
-    /** Whether this node leads and has proved healthy since its election. If so, it ignores the handover counts that its peers report, as they are out of date. */
+    /**
+     * Whether this node leads and has proved healthy since its election. If so, it ignores the
+     * handover counts that its peers report, as they are out of date.
+     */
     private boolean isProvenLeader;
 
     int handovers() {

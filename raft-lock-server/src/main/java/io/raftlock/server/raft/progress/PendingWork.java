@@ -4,7 +4,10 @@ import io.raftlock.server.raft.progress.Delay.Stage;
 
 import java.util.List;
 
-/** Derives the age of a node's pending work from samples. An idle node has no pending work, and so no delay. */
+/**
+ * Derives the age of a node's pending work from samples. An idle node has no pending work, and so
+ * no delay.
+ */
 final class PendingWork {
 
     private final Timeline unsyncedEntries = new Timeline();
@@ -39,13 +42,15 @@ final class PendingWork {
         // Only a leader waits for commits, so treat a follower's whole log as committed.
         long commitIndex = sample.isLeader() ? sample.committed() : sample.appended();
         boolean awaitsAppend = sample.hasProposals() && sample.applied() >= sample.appended();
-        long commitMillis = uncommittedEntries.backlogAge(commitIndex, sample.appended(), nowMillis);
+        long commitMillis =
+                uncommittedEntries.backlogAge(commitIndex, sample.appended(), nowMillis);
         slowCommits.observe(commitIndex, commitMillis, nowMillis);
         List<Delay> delays =
                 List.of(
                         new Delay(
                                 Stage.SYNC,
-                                unsyncedEntries.backlogAge(sample.synced(), sample.appended(), nowMillis)),
+                                unsyncedEntries.backlogAge(
+                                        sample.synced(), sample.appended(), nowMillis)),
                         new Delay(
                                 Stage.APPLY,
                                 applyStall.stalledMillis(
@@ -55,7 +60,8 @@ final class PendingWork {
                         new Delay(Stage.SERVE, blockedMillis),
                         new Delay(
                                 Stage.APPEND,
-                                appendStall.stalledMillis(awaitsAppend, sample.appended(), nowMillis)),
+                                appendStall.stalledMillis(
+                                        awaitsAppend, sample.appended(), nowMillis)),
                         new Delay(Stage.COMMIT, commitMillis));
         long longestMillis = delays.stream().mapToLong(Delay::millis).max().orElseThrow();
         // A stalled stage delays the later ones, so blame the first stage with a comparable delay.

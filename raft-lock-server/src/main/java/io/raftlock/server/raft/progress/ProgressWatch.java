@@ -35,10 +35,16 @@ public final class ProgressWatch {
      */
     private static final long MAX_STEP_MILLIS = 500;
 
-    /** How long a leader that gives way waits for a leadership transfer before it withdraws, that is, stops sending heartbeats and entries. */
+    /**
+     * How long a leader that gives way waits for a leadership transfer before it withdraws, that
+     * is, stops sending heartbeats and entries.
+     */
     private static final long TRANSFER_MILLIS = 400;
 
-    /** How long a leader that gives way stays withdrawn after its followers' election timeout has expired. */
+    /**
+     * How long a leader that gives way stays withdrawn after its followers' election timeout has
+     * expired.
+     */
     private static final long ELECTION_MILLIS = 2_200;
 
     private final String nodeId;
@@ -71,7 +77,10 @@ public final class ProgressWatch {
         lastCheckNanos = nowNanos;
     }
 
-    /** Returns the obstacle that keeps the leader from granting locks, or an empty string if there is no obstacle or no leader. */
+    /**
+     * Returns the obstacle that keeps the leader from granting locks, or an empty string if there
+     * is no obstacle or no leader.
+     */
     public String obstacle() {
         return obstacle;
     }
@@ -82,8 +91,8 @@ public final class ProgressWatch {
     }
 
     /**
-     * Returns the leader reported by peers if this node is too slow to notice leader changes itself, or else an empty
-     * string.
+     * Returns the leader reported by peers if this node is too slow to notice leader changes
+     * itself, or else an empty string.
      */
     public String reportedLeader() {
         return reportedLeader;
@@ -136,7 +145,8 @@ public final class ProgressWatch {
     /**
      * Yields leadership if there is a successor. A transfer needs a working engine and an
      * up-to-date successor, so as a fallback the leader withdraws for long enough to allow an
-     * election. A follower that is too slow to lead also withdraws, which keeps it from running for election.
+     * election. A follower that is too slow to lead also withdraws, which keeps it from running for
+     * election.
      */
     private void giveWay(boolean isLeader, Delay delay, Optional<String> successor) {
         if (isLeader && successor.isPresent() && nowMillis >= withdrawUntilMillis) {

@@ -1,10 +1,15 @@
 package io.raftlock.server.raft.progress;
 
 /**
- * Measures how long commits have been slower than the client timeout. During such a period the log still advances, but mostly with retries, and clients may never receive their grants.
+ * Measures how long commits have been slower than the client timeout. During such a period the log
+ * still advances, but mostly with retries, and clients may never receive their grants.
  */
 final class SlowCommits {
-    /** The commit time that counts as slow. A client abandons a silent leader after a sixth of its session's TTL, 1.7 s by default. This threshold is a little lower, because sampling underestimates delays. */
+    /**
+     * The commit time that counts as slow. A client abandons a silent leader after a sixth of its
+     * session's TTL, 1.7 s by default. This threshold is a little lower, because sampling
+     * underestimates delays.
+     */
     private static final long SLOW_MILLIS = 1_400;
 
     /**
@@ -22,7 +27,8 @@ final class SlowCommits {
     /** Records the commit index and the age of the oldest uncommitted entry. */
     void observe(long commitIndex, long ageMillis, long nowMillis) {
         boolean sawFastCommit =
-                recentAges.addAndGetPeak(ageMillis) < SLOW_MILLIS / 2 && commitIndex != lastCommitIndex;
+                recentAges.addAndGetPeak(ageMillis) < SLOW_MILLIS / 2
+                        && commitIndex != lastCommitIndex;
         lastCommitIndex = commitIndex;
         if (ageMillis >= SLOW_MILLIS) {
             slowSinceMillis = isSlow ? slowSinceMillis : nowMillis - ageMillis;

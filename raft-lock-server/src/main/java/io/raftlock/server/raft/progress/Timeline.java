@@ -7,8 +7,8 @@ import java.util.TreeMap;
 /** Remembers when a log reached each position, in order to tell the age of a backlog. */
 final class Timeline {
     /**
-     * The number of samples kept. With five samples a second, ages of up to 13 minutes are exact, and greater ages are
-     * underestimated.
+     * The number of samples kept. With five samples a second, ages of up to 13 minutes are exact,
+     * and greater ages are underestimated.
      */
     private static final int MAX_SAMPLES = 4_096;
 

@@ -8,19 +8,20 @@ import java.util.Optional;
  * A reachable voter, with its latest {@link PeerReport}.
  *
  * @param silentMillis the time since its last answer
- * @param report empty if the voter runs an older version that sends no reports; such a voter is assumed to be healthy
+ * @param report empty if the voter runs an older version that sends no reports; such a voter is
+ *     assumed to be healthy
  */
 record Voter(String id, long silentMillis, Optional<PeerReport> report) {
     long delayMillis() {
         return report.map(PeerReport::delayMillis).orElse(0L);
     }
 
-/** Returns the last log index that the voter has both synced and applied. */
+    /** Returns the last log index that the voter has both synced and applied. */
     long position() {
         return report.map(PeerReport::position).orElse(0L);
     }
 
-/** Returns the voter's count of consecutive leaders that have yielded leadership. */
+    /** Returns the voter's count of consecutive leaders that have yielded leadership. */
     int handovers() {
         return report.map(PeerReport::handovers).orElse(0);
     }

@@ -30,6 +30,9 @@ public interface WatchedNode {
     /** Starts a leadership transfer. */
     void transferTo(String voter);
 
-    /** Sets whether this node is withdrawn. A withdrawn node sends nothing that would keep the others from electing a leader, and does not run for election. It still votes and follows. */
+    /**
+     * Sets whether this node is withdrawn. A withdrawn node sends nothing that would keep the
+     * others from electing a leader, and does not run for election. It still votes and follows.
+     */
     void setWithdrawn(boolean isWithdrawn);
 }

@@ -213,10 +213,12 @@ public final class CheckedLog implements LogStorage {
 
     /**
      * Truncates the log at the index requested by the previous call. The engine may truncate
-     * entries that the replicator of a slow follower is about to read, and stops the node if that read fails. Deferring the truncation by one snapshot gives the replicator time to read them.
+     * entries that the replicator of a slow follower is about to read, and stops the node if that
+     * read fails. Deferring the truncation by one snapshot gives the replicator time to read them.
      *
-     * <p>If the log ends before {@code firstKept}, it is truncated at once, as the next append would otherwise leave a gap.
-     * No replicator reads such a log: only a follower's log can end before its snapshot.
+     * <p>If the log ends before {@code firstKept}, it is truncated at once, as the next append
+     * would otherwise leave a gap. No replicator reads such a log: only a follower's log can end
+     * before its snapshot.
      */
     @Override
     public boolean truncatePrefix(long firstKept) {

@@ -80,7 +80,8 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Whether the node that uses {@code root} may have voted. */
     public static boolean hasVoted(Path root) {
-        return RAFT_SUBDIRECTORIES.stream().anyMatch(subdirectory -> !isMissingOrEmpty(root.resolve(subdirectory)));
+        return RAFT_SUBDIRECTORIES.stream()
+                .anyMatch(subdirectory -> !isMissingOrEmpty(root.resolve(subdirectory)));
     }
 
     private static boolean isMissingOrEmpty(Path subdirectory) {
@@ -150,7 +151,7 @@ public final class DataDirectory implements AutoCloseable {
         return root.resolve("log");
     }
 
-/** Returns the directory for Raft's metadata: the term and the vote. */
+    /** Returns the directory for Raft's metadata: the term and the vote. */
     public Path meta() {
         return root.resolve("meta");
     }

@@ -82,7 +82,10 @@ public enum DiskFault {
         return failure instanceof IOException && !(failure instanceof AccessDeniedException);
     }
 
-    /** Returns the fault that can currently be seen on the disk that holds the path, or null if none is evident. */
+    /**
+     * Returns the fault that can currently be seen on the disk that holds the path, or null if none
+     * is evident.
+     */
     public static @Nullable DiskFault seenOn(Path path) {
         Path existingPath = Disks.nearestExisting(path);
         if (Disks.isReadOnly(existingPath)) {

@@ -16,7 +16,7 @@ public record DiskSpace(long freeBytes, boolean isLow) {
         return freeBytes < 0 ? "unknown" : mib(freeBytes);
     }
 
-/** Formats a size in whole MiB. */
+    /** Formats a size in whole MiB. */
     public static String mib(long bytes) {
         return bytes / MIB + " MiB";
     }

@@ -42,8 +42,8 @@ public final class DurableFile {
     }
 
     /**
-     * Forces the file's name to disk, by syncing its parent directory. On Windows, Java cannot open a directory to
-     * sync it, so a power failure there may undo a recent rename.
+     * Forces the file's name to disk, by syncing its parent directory. On Windows, Java cannot open
+     * a directory to sync it, so a power failure there may undo a recent rename.
      */
     public static void forceName(Path file) throws IOException {
         if (!Platform.IS_WINDOWS) {

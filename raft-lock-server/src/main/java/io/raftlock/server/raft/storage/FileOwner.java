@@ -9,7 +9,11 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The user who should own a node's files. A process that runs as root transfers the files that it creates to this user, so that the node can use them later. Other processes never change a file's owner. */
+/**
+ * The user who should own a node's files. A process that runs as root transfers the files that it
+ * creates to this user, so that the node can use them later. Other processes never change a file's
+ * owner.
+ */
 public final class FileOwner {
     private static final FileOwner ROOT = new FileOwner(0, 0);
     private static final boolean RUNS_AS_ROOT = "root".equals(System.getProperty("user.name"));
@@ -23,7 +27,10 @@ public final class FileOwner {
         this.gid = gid;
     }
 
-    /** Returns the owner of the path, or of its nearest parent that exists. If this process cannot change owners, returns an instance that does nothing. */
+    /**
+     * Returns the owner of the path, or of its nearest parent that exists. If this process cannot
+     * change owners, returns an instance that does nothing.
+     */
     public static FileOwner of(Path path) throws IOException {
         if (!RUNS_AS_ROOT || !path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
             return ROOT;
@@ -45,8 +52,8 @@ public final class FileOwner {
     }
 
     /**
-     * Takes ownership of a root-owned file or directory on behalf of this user. Links are skipped, as they can point
-     * anywhere.
+     * Takes ownership of a root-owned file or directory on behalf of this user. Links are skipped,
+     * as they can point anywhere.
      */
     public void take(Path path) throws IOException {
         if ((uid == 0 && gid == 0)

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The first files of a new data directory, for a cluster that starts from an existing state, such as a backup. The directory belongs to the cluster's only voter, and has a snapshot at the first index but no log.
+ * The first files of a new data directory, for a cluster that starts from an existing state, such
+ * as a backup. The directory belongs to the cluster's only voter, and has a snapshot at the first
+ * index but no log.
  *
  * @param cluster name of the cluster
  * @param voter the node that gets the directory

@@ -6,9 +6,9 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 
 /**
- * An output stream that forces (syncs) a large file to disk piece by piece. Meant for files on the same disk as the Raft log. An fsync of the log may have to wait
- * for one of these syncs, so the pieces are kept small. Syncing in pieces does not increase the total
- * time to write the file.
+ * An output stream that forces (syncs) a large file to disk piece by piece. Meant for files on the
+ * same disk as the Raft log. An fsync of the log may have to wait for one of these syncs, so the
+ * pieces are kept small. Syncing in pieces does not increase the total time to write the file.
  */
 public final class ForcedInPieces extends FilterOutputStream {
     private static final int PIECE_BYTES = 2 << 20;

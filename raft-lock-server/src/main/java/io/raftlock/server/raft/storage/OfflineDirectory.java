@@ -18,9 +18,10 @@ import java.util.stream.Stream;
  * The data directory of a stopped node. No node can start in the directory while this object is
  * open.
  *
- * <p>The directory's content is replaced atomically. The new content is staged in a subdirectory; once the
- * subdirectory is renamed to mark it complete, any later {@link #open} finishes an interrupted
- * replacement. A sibling directory would not work, as the data directory can be a mount point.
+ * <p>The directory's content is replaced atomically. The new content is staged in a subdirectory;
+ * once the subdirectory is renamed to mark it complete, any later {@link #open} finishes an
+ * interrupted replacement. A sibling directory would not work, as the data directory can be a mount
+ * point.
  */
 public final class OfflineDirectory implements AutoCloseable {
     private static final String STAGING_DIRECTORY = "new";
@@ -84,7 +85,8 @@ public final class OfflineDirectory implements AutoCloseable {
     }
 
     static void requireNoInterruptedReplacement(Path root) throws NodeStartException {
-        if (Files.exists(root.resolve(REPLACEMENT)) || Files.exists(root.resolve(STAGING_DIRECTORY))) {
+        if (Files.exists(root.resolve(REPLACEMENT))
+                || Files.exists(root.resolve(STAGING_DIRECTORY))) {
             throw new NodeStartException(
                     ("the replacement of data directory %s was interrupted: run the same command"
                                     + " (restore or recover) again")
@@ -112,7 +114,8 @@ public final class OfflineDirectory implements AutoCloseable {
                 delete(scratch);
             }
         } catch (FutureFormatException newerFormat) {
-            throw new NodeStartException("%s: %s".formatted(root, newerFormat.getMessage()), newerFormat);
+            throw new NodeStartException(
+                    "%s: %s".formatted(root, newerFormat.getMessage()), newerFormat);
         } catch (IOException failure) {
             throw DataDirectory.unusable(root, failure);
         }
@@ -137,8 +140,8 @@ public final class OfflineDirectory implements AutoCloseable {
     }
 
     /**
-     * Skips the log ahead to {@code index}, by writing the saved state as a snapshot at that index. Only
-     * for a cluster of one member, where every entry on disk is committed.
+     * Skips the log ahead to {@code index}, by writing the saved state as a snapshot at that index.
+     * Only for a cluster of one member, where every entry on disk is committed.
      *
      * @param saved what {@link #read} has returned
      */
@@ -184,7 +187,9 @@ public final class OfflineDirectory implements AutoCloseable {
     }
 
     private static List<String> namesToReplace() {
-        return Stream.concat(Stream.of(DataDirectory.MEMBERSHIP), DataDirectory.RAFT_SUBDIRECTORIES.stream())
+        return Stream.concat(
+                        Stream.of(DataDirectory.MEMBERSHIP),
+                        DataDirectory.RAFT_SUBDIRECTORIES.stream())
                 .toList();
     }
 

@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 final class PrivateDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(PrivateDirectory.class);
 
-    /** The file mode attribute. Unlike the POSIX view, it includes the setgid bit, which Kubernetes sets for an fsGroup. */
+    /**
+     * The file mode attribute. Unlike the POSIX view, it includes the setgid bit, which Kubernetes
+     * sets for an fsGroup.
+     */
     private static final String MODE = "unix:mode";
 
     private static final int PERMISSIONS_MASK = 0b111_111_111_111;
@@ -82,11 +85,15 @@ final class PrivateDirectory {
             entries = all.toList();
         }
         for (Path entry : entries) {
-            boolean isRaftSubdirectory = DataDirectory.RAFT_SUBDIRECTORIES.contains(String.valueOf(entry.getFileName()));
+            boolean isRaftSubdirectory =
+                    DataDirectory.RAFT_SUBDIRECTORIES.contains(String.valueOf(entry.getFileName()));
             // The log, vote or snapshot directory may be a link to another disk. Other links point
             // to files that are not the node's.
             boolean isLink = Files.isSymbolicLink(entry);
-            if ((isRaftSubdirectory || !isLink) && !denyOthers(entry) && isRaftSubdirectory && (isLink || !isRootPrivate)) {
+            if ((isRaftSubdirectory || !isLink)
+                    && !denyOthers(entry)
+                    && isRaftSubdirectory
+                    && (isLink || !isRootPrivate)) {
                 LOG.warn(
                         "other users can read {}: have its owner run \"chmod o= {}\"",
                         entry,

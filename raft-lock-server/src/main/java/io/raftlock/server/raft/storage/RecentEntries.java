@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * A cache of the most recently written entries. The engine drops an entry once it is written and
- * applied, but needs it again for the next append request, which carries the term of the preceding entry. The leader rereads the entry twice per follower, and each follower rereads it once.
+ * applied, but needs it again for the next append request, which carries the term of the preceding
+ * entry. The leader rereads the entry twice per follower, and each follower rereads it once.
  * Thread-safe.
  */
 final class RecentEntries {
@@ -33,7 +34,8 @@ final class RecentEntries {
     }
 
     /**
-     * Empties the cache. Must be called when the log is truncated, as other entries may follow with the same indexes.
+     * Empties the cache. Must be called when the log is truncated, as other entries may follow with
+     * the same indexes.
      */
     void clear() {
         for (int slot = 0; slot < CAPACITY; slot++) {

@@ -30,7 +30,9 @@ import java.util.function.Consumer;
  * RocksDBLogStorage}.
  *
  * <p>Every write, including a truncation, is on disk before the next one begins. {@link WalCheck}
- * relies on that: a record that is followed by another must have been synced. {@code RocksDBLogStorage} does not guarantee this, as it truncates in the background and without an fsync.
+ * relies on that: a record that is followed by another must have been synced. {@code
+ * RocksDBLogStorage} does not guarantee this, as it truncates in the background and without an
+ * fsync.
  *
  * <p>One thread writes, any thread reads.
  */
@@ -209,7 +211,8 @@ final class RocksLog implements AutoCloseable {
         setFirstIndexAndDelete(index, Math.max(index, last() + 1));
     }
 
-    private void setFirstIndexAndDelete(long index, long deleteBeforeIndex) throws RocksDBException {
+    private void setFirstIndexAndDelete(long index, long deleteBeforeIndex)
+            throws RocksDBException {
         try (Batch batch = batch()) {
             batch.writes.put(configurations, FIRST_INDEX, key(index));
             batch.delete(0, deleteBeforeIndex);

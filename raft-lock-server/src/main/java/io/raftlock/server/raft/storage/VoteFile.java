@@ -15,15 +15,16 @@ import java.util.zip.CRC32C;
  * overwritten in place, with one disk request per copy. Writing and renaming a new file, as the
  * engine does, takes 3 to 4 ms, and twice that for a node that grants a vote.
  *
- * <p>The second copy is written only after the first is on disk, and a vote takes effect only when both copies are on disk. So if
- * one copy is damaged, by a torn write or by the disk, the other has the last vote that took effect, or
- * a later one. Used by one thread at a time.
+ * <p>The second copy is written only after the first is on disk, and a vote takes effect only when
+ * both copies are on disk. So if one copy is damaged, by a torn write or by the disk, the other has
+ * the last vote that took effect, or a later one. Used by one thread at a time.
  */
 final class VoteFile implements Closeable {
     /**
      * This node's vote in a term.
      *
-     * @param votedFor the candidate's peer id as text, or the engine's empty peer id if no vote was cast
+     * @param votedFor the candidate's peer id as text, or the engine's empty peer id if no vote was
+     *     cast
      */
     record Vote(long term, String votedFor) {}
 

@@ -90,7 +90,8 @@ public final class VoteStorage implements RaftMetaStorage {
         } catch (DamagedVoteException damaged) {
             return failInit(damaged.problem() + DO_NOT_RESTART_ADVICE);
         } catch (IOException failure) {
-            return failInit("cannot be read or written " + DiskFault.explain(path, failure, REPAIR_ADVICE));
+            return failInit(
+                    "cannot be read or written " + DiskFault.explain(path, failure, REPAIR_ADVICE));
         }
     }
 

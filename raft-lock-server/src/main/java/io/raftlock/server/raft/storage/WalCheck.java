@@ -22,10 +22,14 @@ import java.util.zip.CRC32C;
  * loops forever.
  *
  * <p>The only tolerated defect is a torn last write: its record is incomplete, and nothing follows
- * it. If another record follows, the incomplete record must have been synced, and its entries may have been
- * acknowledged. The one exception comes from earlier versions, see {@link #isUnsyncedTruncation}.
+ * it. If another record follows, the incomplete record must have been synced, and its entries may
+ * have been acknowledged. The one exception comes from earlier versions, see {@link
+ * #isUnsyncedTruncation}.
  *
- * <p>A write is torn if the file ends within it, or if one of its sectors is still all zeros. Such a sector was never written, since the file is preallocated with zeros (see {@link WalRoom}) and a disk writes whole sectors. This is also etcd's rule. RocksDB does not apply it, so a torn write is truncated before RocksDB opens the log.
+ * <p>A write is torn if the file ends within it, or if one of its sectors is still all zeros. Such
+ * a sector was never written, since the file is preallocated with zeros (see {@link WalRoom}) and a
+ * disk writes whole sectors. This is also etcd's rule. RocksDB does not apply it, so a torn write
+ * is truncated before RocksDB opens the log.
  */
 final class WalCheck {
     private static final String SUFFIX = ".log";
@@ -159,7 +163,8 @@ final class WalCheck {
                         && (hasLaterRecords
                                 || (endOfContent > endOfIntactFragments
                                         && ((isFollowedByRecord(endOfIntactFragments)
-                                                        && !isUnsyncedTruncation(endOfIntactFragments))
+                                                        && !isUnsyncedTruncation(
+                                                                endOfIntactFragments))
                                                 || isIntactExceptHeader(endOfIntactFragments)
                                                 || !isTorn(endOfIntactFragments))));
         return isDamaged ? OptionalLong.of(endOfIntactFragments) : OptionalLong.empty();
@@ -278,7 +283,12 @@ final class WalCheck {
         return false;
     }
 
-    /** Whether the gap is a harmless remnant of a log truncation by an earlier version. After a snapshot, those versions wrote two range deletions without an fsync, so a crash could leave only the second deletion on disk, at the end of the log. No entry can be missing, as the gap is shorter than any entry. */
+    /**
+     * Whether the gap is a harmless remnant of a log truncation by an earlier version. After a
+     * snapshot, those versions wrote two range deletions without an fsync, so a crash could leave
+     * only the second deletion on disk, at the end of the log. No entry can be missing, as the gap
+     * is shorter than any entry.
+     */
     private boolean isUnsyncedTruncation(int gapOffset) {
         int secondRecord = endOfRecord(gapOffset, DELETE_RANGE_BYTES);
         return isIntact(secondRecord)

@@ -13,11 +13,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * Preallocates room in RocksDB's write-ahead log (WAL) by appending zeros, which RocksDB overwrites. The
- * fsync of a file that has grown must also write the new length, and so takes three disk requests instead of two. With preallocated space, the file rarely grows. The same technique is used by
- * etcd.
+ * Preallocates room in RocksDB's write-ahead log (WAL) by appending zeros, which RocksDB
+ * overwrites. The fsync of a file that has grown must also write the new length, and so takes three
+ * disk requests instead of two. With preallocated space, the file rarely grows. The same technique
+ * is used by etcd.
  *
- * <p>RocksDB could reuse old log files instead. But then, if the last record were damaged, it could be mistaken for old data from the file's previous use.
+ * <p>RocksDB could reuse old log files instead. But then, if the last record were damaged, it could
+ * be mistaken for old data from the file's previous use.
  *
  * <p>This never overwrites RocksDB's data, whichever thread runs it: the zeros go to the current
  * end of the file (O_APPEND), and RocksDB writes at its own position, which is never beyond the

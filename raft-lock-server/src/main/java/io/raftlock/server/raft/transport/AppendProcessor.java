@@ -18,12 +18,17 @@ import java.util.function.Supplier;
 /**
  * Passes append requests to the engine without the entries that this node's snapshot covers.
  *
- * <p>A follower that was rebuilt from a snapshot has no log entries older than that snapshot, but the leader may still use the follower's old {@code nextIndex}. The consistency check then fails because the previous entry is missing. The leader searches backward for a match one entry at a time, and starts over after one request's worth of entries. If
- * the snapshot covers more entries than one request holds, the search never ends. <p>Skipping the covered entries is safe
- * because everything in a snapshot is committed, so every leader has the same entries, and both
- * logs agree at the snapshot's last entry.
+ * <p>A follower that was rebuilt from a snapshot has no log entries older than that snapshot, but
+ * the leader may still use the follower's old {@code nextIndex}. The consistency check then fails
+ * because the previous entry is missing. The leader searches backward for a match one entry at a
+ * time, and starts over after one request's worth of entries. If the snapshot covers more entries
+ * than one request holds, the search never ends.
  *
- * @param snapshot returns the last entry of the most recently loaded snapshot, or index 0 if there is none
+ * <p>Skipping the covered entries is safe because everything in a snapshot is committed, so every
+ * leader has the same entries, and both logs agree at the snapshot's last entry.
+ *
+ * @param snapshot returns the last entry of the most recently loaded snapshot, or index 0 if there
+ *     is none
  * @param isLogIntact returns false if the request shows that this node has lost entries
  */
 record AppendProcessor(
@@ -43,7 +48,8 @@ record AppendProcessor(
         }
     }
 
-    static AppendEntriesRequest withoutCoveredEntries(LogId snapshot, AppendEntriesRequest request) {
+    static AppendEntriesRequest withoutCoveredEntries(
+            LogId snapshot, AppendEntriesRequest request) {
         long coveredEntries = snapshot.getIndex() - request.getPrevLogIndex();
         if (coveredEntries <= 0 || isHeartbeatAtIndexZero(request)) {
             return request;

@@ -44,7 +44,10 @@ public final class CrashDetector implements AutoCloseable {
     /** The nodes that have a connection or are being probed. */
     private final Map<PeerId, Watch> watches = new HashMap<>();
 
-    /** A leader's count of open connections. Kept until the last connection has closed and probing has finished. */
+    /**
+     * A leader's count of open connections. Kept until the last connection has closed and probing
+     * has finished.
+     */
     private static final class Watch {
         private int connections;
     }
@@ -118,7 +121,8 @@ public final class CrashDetector implements AutoCloseable {
 
     /**
      * Whether the connection was refused. Checks the exception type, as the message depends on the
-     * locale. The operating system's connect timeout has the same type, but the probe's own timeout fires much earlier.
+     * locale. The operating system's connect timeout has the same type, but the probe's own timeout
+     * fires much earlier.
      */
     static boolean isConnectionRefused(@Nullable Throwable failure) {
         return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);

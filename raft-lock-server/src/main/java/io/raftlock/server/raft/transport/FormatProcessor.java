@@ -5,14 +5,18 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 
-/** Responds to a format request with this node's {@linkplain Introductions introduction} and the newest log format that it supports. Never blocks. */
+/**
+ * Responds to a format request with this node's {@linkplain Introductions introduction} and the
+ * newest log format that it supports. Never blocks.
+ */
 record FormatProcessor(PeerFormats formats, Introductions introductions)
         implements RpcProcessor<Message> {
 
     @Override
     public void handleRequest(RpcContext context, Message request) {
         context.sendResponse(
-                IntroductionText.answer(formats.own(), formats.upgradeLimit(), introductions.own()));
+                IntroductionText.answer(
+                        formats.own(), formats.upgradeLimit(), introductions.own()));
     }
 
     @Override

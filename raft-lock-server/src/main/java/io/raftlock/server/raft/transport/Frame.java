@@ -25,13 +25,17 @@ record Frame(long callId, RaftMessage type, Message body) {
     static final int HEADER_BYTES = 8 + 1 + 2;
     static final int CHECKSUM_BYTES = 4;
 
-    /** The call id of a progress notice, which tells a sender that its request is still arriving. Older versions ignore such notices. */
+    /**
+     * The call id of a progress notice, which tells a sender that its request is still arriving.
+     * Older versions ignore such notices.
+     */
     static final long STILL_RECEIVING = -1;
 
     /**
      * The maximum frame size, excluding the length field. An append request of any version has up
-     * to 512 KiB of entries (RaftOptions.maxBodySize) plus the one entry that crosses that limit; a snapshot
-     * chunk has up to 128 KiB. The maximum leaves room for ten times the largest entry that a node writes, and bounds the memory that one connection can take.
+     * to 512 KiB of entries (RaftOptions.maxBodySize) plus the one entry that crosses that limit; a
+     * snapshot chunk has up to 128 KiB. The maximum leaves room for ten times the largest entry
+     * that a node writes, and bounds the memory that one connection can take.
      */
     static final int MAX_FRAME_BYTES = 8 << 20;
 

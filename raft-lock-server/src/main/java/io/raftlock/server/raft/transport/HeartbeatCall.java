@@ -10,9 +10,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A heartbeat that is resent if its connection is lost. Otherwise the Raft engine would wait for the
- * next heartbeat, and a leader steps down after four unanswered ones, so connection resets alone
- * could depose a leader. To the engine, a resent heartbeat merely looks delayed.
+ * A heartbeat that is resent if its connection is lost. Otherwise the Raft engine would wait for
+ * the next heartbeat, and a leader steps down after four unanswered ones, so connection resets
+ * alone could depose a leader. To the engine, a resent heartbeat merely looks delayed.
  */
 final class HeartbeatCall implements InvokeCallback {
     static final int MAX_SENDS = 3;
@@ -24,7 +24,11 @@ final class HeartbeatCall implements InvokeCallback {
     private final int sendCount;
 
     private HeartbeatCall(
-            PeerLink link, Message heartbeat, InvokeCallback callback, long deadlineNanos, int sendCount) {
+            PeerLink link,
+            Message heartbeat,
+            InvokeCallback callback,
+            long deadlineNanos,
+            int sendCount) {
         this.link = link;
         this.heartbeat = heartbeat;
         this.callback = callback;

@@ -16,7 +16,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * <p>To confirm its leadership, the engine gives all peers the same closure, which stores a
  * response and then, in a separate step, counts whatever is stored. An acceptance that arrives
  * between the two steps of a refusal would count twice, so a refusal is handled under an exclusive
- * lock. Acceptances may overlap: they are interchangeable, and a callback that is blocked on one peer's replicator must not delay the responses of other peers.
+ * lock. Acceptances may overlap: they are interchangeable, and a callback that is blocked on one
+ * peer's replicator must not delay the responses of other peers.
  */
 final class HeartbeatResponses {
     private final ReadWriteLock responseLock = new ReentrantReadWriteLock();

@@ -103,8 +103,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     /**
      * Returns the executor for a request. Append requests run on the event loop, which saves two
      * thread handoffs each. They take the node's write lock, so the loop may be blocked for as long
-     * as a connect takes. A thread that holds the write lock must therefore never wait for this loop: see the
-     * package's threading rules.
+     * as a connect takes. A thread that holds the write lock must therefore never wait for this
+     * loop: see the package's threading rules.
      */
     private static Executor executorFor(RaftMessage type, RpcProcessor<Message> processor) {
         Executor processorExecutor = processor.executor();
@@ -148,7 +148,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     }
 
     /**
-     * Tells the sender that its request is still arriving. The sender cannot observe progress itself once the bytes are in network buffers.
+     * Tells the sender that its request is still arriving. The sender cannot observe progress
+     * itself once the bytes are in network buffers.
      */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {

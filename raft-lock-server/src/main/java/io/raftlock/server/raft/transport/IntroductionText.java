@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Encodes {@linkplain Introductions introductions} as an extra protobuf field of {@link RaftMessage#FORMAT_REQUEST} and its response. Every version supports these two messages, but older versions neither read nor send the field.
+ * Encodes {@linkplain Introductions introductions} as an extra protobuf field of {@link
+ * RaftMessage#FORMAT_REQUEST} and its response. Every version supports these two messages, but
+ * older versions neither read nor send the field.
  */
 final class IntroductionText {
     private static final int INTRODUCTION_FIELD = 15;

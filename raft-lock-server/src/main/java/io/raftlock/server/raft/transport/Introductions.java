@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Introduces this node to others, and decides whose messages it accepts. Thread-safe.
  *
- * <p>An introduction is the text with which a node identifies itself. Both ends of a connection send one as their first message. Its content is opaque to the transport.
+ * <p>An introduction is the text with which a node identifies itself. Both ends of a connection
+ * send one as their first message. Its content is opaque to the transport.
  */
 public interface Introductions {
     /**
@@ -33,7 +34,8 @@ public interface Introductions {
     String own();
 
     /**
-     * Checks the introduction received on an inbound connection. The transport responds with {@link #own}.
+     * Checks the introduction received on an inbound connection. The transport responds with {@link
+     * #own}.
      *
      * @param introduction empty if the other node is too old to send one
      * @return why the requests of this connection are refused, or null if they are accepted

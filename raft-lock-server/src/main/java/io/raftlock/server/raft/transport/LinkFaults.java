@@ -8,7 +8,10 @@ import java.time.Duration;
  * Injects faults into the links between nodes, for tests: it decides for each message whether it is
  * lost or delayed. Called on I/O threads, so it must neither block nor throw.
  *
- * <p>The node that opened a connection injects the faults in both directions: before it writes a request, and before it handles a response. Only that node knows both endpoints, since an accepted socket does not identify the peer. Dropping a response on arrival has the same effect as losing it in transit.
+ * <p>The node that opened a connection injects the faults in both directions: before it writes a
+ * request, and before it handles a response. Only that node knows both endpoints, since an accepted
+ * socket does not identify the peer. Dropping a response on arrival has the same effect as losing
+ * it in transit.
  */
 @FunctionalInterface
 public interface LinkFaults {

@@ -11,7 +11,8 @@ import com.alipay.sofa.jraft.util.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes JRaft use this transport instead of its default, Bolt. JRaft's service loader picks this class because it has the higher priority.
+ * Makes JRaft use this transport instead of its default, Bolt. JRaft's service loader picks this
+ * class because it has the higher priority.
  */
 @SPI(priority = 10)
 public final class NettyRaftRpcFactory implements RaftRpcFactory {
@@ -20,7 +21,10 @@ public final class NettyRaftRpcFactory implements RaftRpcFactory {
                     TransportSettings.plain(new Endpoint(Utils.IP_ANY, 0)),
                     new RpcOptions().getRpcConnectTimeoutMs());
 
-    /** Carries a node's settings from {@link #defaultJRaftClientConfigHelper} to {@link #createRpcClient}. */
+    /**
+     * Carries a node's settings from {@link #defaultJRaftClientConfigHelper} to {@link
+     * #createRpcClient}.
+     */
     private record ClientConfig(TransportSettings settings, int connectTimeoutMillis)
             implements ConfigHelper<RpcClient> {
         @Override
@@ -34,13 +38,16 @@ public final class NettyRaftRpcFactory implements RaftRpcFactory {
     @Override
     public ConfigHelper<RpcClient> defaultJRaftClientConfigHelper(RpcOptions opts) {
         TransportSettings settings =
-                opts instanceof TransportNodeOptions node ? node.transport() : DEFAULT_CONFIG.settings();
+                opts instanceof TransportNodeOptions node
+                        ? node.transport()
+                        : DEFAULT_CONFIG.settings();
         return new ClientConfig(settings, opts.getRpcConnectTimeoutMs());
     }
 
     @Override
     public RpcClient createRpcClient(@Nullable ConfigHelper<RpcClient> helper) {
-        ClientConfig config = helper instanceof ClientConfig clientConfig ? clientConfig : DEFAULT_CONFIG;
+        ClientConfig config =
+                helper instanceof ClientConfig clientConfig ? clientConfig : DEFAULT_CONFIG;
         NettyRpcClient client =
                 new NettyRpcClient(config.settings(), config.connectTimeoutMillis());
         if (helper != null) {

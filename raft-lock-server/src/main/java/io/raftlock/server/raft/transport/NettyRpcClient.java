@@ -44,7 +44,11 @@ import java.util.concurrent.TimeoutException;
 final class NettyRpcClient implements RpcClient {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcClient.class);
 
-    /** The size of the event loop groups for calls and for heartbeats. Each peer is permanently assigned one loop from each group. Peers share a loop only if they outnumber the loops; see the package's threading rules. */
+    /**
+     * The size of the event loop groups for calls and for heartbeats. Each peer is permanently
+     * assigned one loop from each group. Peers share a loop only if they outnumber the loops; see
+     * the package's threading rules.
+     */
     private static final int LOOPS = 16;
 
     private static final long RECONNECT_MILLIS = 300;
@@ -93,7 +97,10 @@ final class NettyRpcClient implements RpcClient {
                         });
     }
 
-    /** Repeats the exchange of {@linkplain Introductions introductions} with a peer whose log format is unknown or whose responses are being ignored. A new exchange may resolve either condition. */
+    /**
+     * Repeats the exchange of {@linkplain Introductions introductions} with a peer whose log format
+     * is unknown or whose responses are being ignored. A new exchange may resolve either condition.
+     */
     private void introduceAgain(Endpoint peer) {
         PeerLinks links = links(peer);
         if (!settings.formats().isKnown(peer) || !links.calls().isAccepted()) {
@@ -294,7 +301,9 @@ final class NettyRpcClient implements RpcClient {
     }
 
     /**
-     * Asks the engine to start this peer's replicator. Doing so takes the write lock, so it happens on another thread. If no thread is free, the engine's timer starts the replicator a little later.
+     * Asks the engine to start this peer's replicator. Doing so takes the write lock, so it happens
+     * on another thread. If no thread is free, the engine's timer starts the replicator a little
+     * later.
      */
     private void onPeerConnected(Endpoint endpoint) {
         LOG.info("Connected to peer {}", endpoint);
@@ -303,7 +312,9 @@ final class NettyRpcClient implements RpcClient {
         try {
             Future<?> unused =
                     RpcUtils.runInThread(
-                            () -> replicatorGroups.forEach(group -> group.checkReplicator(peer, true)));
+                            () ->
+                                    replicatorGroups.forEach(
+                                            group -> group.checkReplicator(peer, true)));
         } catch (RejectedExecutionException e) {
             LOG.warn("No thread to start the replicator of {}", endpoint);
         }

@@ -48,7 +48,10 @@ import java.util.function.Supplier;
 public final class NettyRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcServer.class);
 
-    /** The connection limit, which is more than any cluster needs. It bounds memory, because each connection may buffer a frame of maximum length. */
+    /**
+     * The connection limit, which is more than any cluster needs. It bounds memory, because each
+     * connection may buffer a frame of maximum length.
+     */
     static final int MAX_CONNECTIONS = 64;
 
     /**
@@ -65,7 +68,8 @@ public final class NettyRpcServer implements RpcServer {
     private final Introductions introductions;
     private final Map<RaftMessage, RpcProcessor<Message>> processors = new ConcurrentHashMap<>();
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    private final ConnectionLimit limit = new ConnectionLimit(MAX_CONNECTIONS, CloseOnError.CONNECTION_LOG);
+    private final ConnectionLimit limit =
+            new ConnectionLimit(MAX_CONNECTIONS, CloseOnError.CONNECTION_LOG);
     private final EventLoopGroup acceptor = Sockets.loops(1, "raft-accept");
     private final EventLoopGroup loops = Sockets.loops(LOOPS, "raft-in");
     private volatile @Nullable Channel serverChannel;
@@ -198,8 +202,8 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     /**
-     * Starts serving requests. The engine ignores the result, so first call {@link #bind},
-     * which throws on failure.
+     * Starts serving requests. The engine ignores the result, so first call {@link #bind}, which
+     * throws on failure.
      */
     @Override
     public boolean init(@Nullable Void opts) {

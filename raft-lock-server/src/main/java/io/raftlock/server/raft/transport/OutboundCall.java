@@ -74,10 +74,13 @@ final class OutboundCall {
     }
 
     /**
-     * Returns the time at which this call times out, by {@link System#nanoTime}. A transfer may take arbitrarily long on a slow link, so its timeout counts from the last progress on its connection.
+     * Returns the time at which this call times out, by {@link System#nanoTime}. A transfer may
+     * take arbitrarily long on a slow link, so its timeout counts from the last progress on its
+     * connection.
      */
     long dueNanos(long lastProgressNanos) {
-        long fromNanos = isTransfer && lastProgressNanos - sentNanos > 0 ? lastProgressNanos : sentNanos;
+        long fromNanos =
+                isTransfer && lastProgressNanos - sentNanos > 0 ? lastProgressNanos : sentNanos;
         return fromNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
@@ -128,7 +131,11 @@ final class OutboundCall {
         }
     }
 
-    /** Runs the callback on the event loop because its executor is full or stopped. This breaks the package's threading rules, but dropping the callback would stop replication to the peer. Running it inline is not safe, as the calling thread may hold a replicator's lock. */
+    /**
+     * Runs the callback on the event loop because its executor is full or stopped. This breaks the
+     * package's threading rules, but dropping the callback would stop replication to the peer.
+     * Running it inline is not safe, as the calling thread may hold a replicator's lock.
+     */
     private void completeOnLoop(@Nullable Message answer, @Nullable RemotingException failure) {
         try {
             loop.execute(() -> complete(answer, failure));

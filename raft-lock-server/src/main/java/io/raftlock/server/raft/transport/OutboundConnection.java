@@ -29,7 +29,10 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     /** Id of the call that introduces this node; all others have higher ids. */
     private static final long INTRODUCTION_CALL_ID = 0;
 
-    /** The timer delay beyond which the event loop is assumed to have been too busy to read responses. */
+    /**
+     * The timer delay beyond which the event loop is assumed to have been too busy to read
+     * responses.
+     */
     private static final long LATE_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final long TIME_TO_READ_MILLIS = 1;
@@ -76,9 +79,9 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     /**
-     * Sends this node's {@linkplain Introductions introduction}. Must come before the first call, so that the peer handles the
-     * introduction first, and introduces itself before it answers anything else. No call waits for
-     * this exchange.
+     * Sends this node's {@linkplain Introductions introduction}. Must come before the first call,
+     * so that the peer handles the introduction first, and introduces itself before it answers
+     * anything else. No call waits for this exchange.
      */
     void introduce() {
         String introduction = introductions.own();
@@ -128,7 +131,8 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     /**
-     * Ensures that the timer fires by {@code dueNanos}. One timer serves all calls, as nearly all of them are answered long before they time out.
+     * Ensures that the timer fires by {@code dueNanos}. One timer serves all calls, as nearly all
+     * of them are answered long before they time out.
      */
     private void setTimer(long dueNanos) {
         if (!isTimerSet || dueNanos - timerDueNanos < 0) {

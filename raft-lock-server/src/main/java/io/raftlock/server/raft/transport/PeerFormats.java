@@ -35,7 +35,10 @@ public final class PeerFormats {
         upgradeLimit = newestFormat;
     }
 
-    /** Holds back automatic upgrades at the given format, by advertising it to the peers as this node's limit. */
+    /**
+     * Holds back automatic upgrades at the given format, by advertising it to the peers as this
+     * node's limit.
+     */
     public void hold(int format) {
         upgradeLimit = Math.min(newestFormat, format);
     }
@@ -69,7 +72,10 @@ public final class PeerFormats {
         return lowest(newestFormat, peers, Support::newest);
     }
 
-    /** Returns the newest format that all nodes can read and that none {@linkplain #hold holds back}, or 0 if any peer's format is unknown. */
+    /**
+     * Returns the newest format that all nodes can read and that none {@linkplain #hold holds
+     * back}, or 0 if any peer's format is unknown.
+     */
     public int unheldOfAll(Collection<Endpoint> peers) {
         return lowest(upgradeLimit, peers, Support::upgradeLimit);
     }

@@ -58,7 +58,8 @@ final class PeerLink {
         this.loop = loop;
         this.onConnected = onConnected;
         this.bootstrap =
-                baseBootstrap.clone(loop)
+                baseBootstrap
+                        .clone(loop)
                         .handler(
                                 new ChannelInitializer<Channel>() {
                                     @Override

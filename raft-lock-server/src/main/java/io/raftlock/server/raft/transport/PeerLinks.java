@@ -6,13 +6,22 @@ import com.google.protobuf.Message;
 
 import io.raftlock.server.raft.engine.Heartbeats;
 
-/** The links to one peer, each on a different event loop. <p>An entry is applied by the thread that learns of its commit, which is often the event loop that reads a follower's append responses. If that loop also read heartbeat responses, a slow apply could delay them until the leader stepped down. Heartbeats therefore have their own link, whose loop never applies entries.
+/**
+ * The links to one peer, each on a different event loop.
+ *
+ * <p>An entry is applied by the thread that learns of its commit, which is often the event loop
+ * that reads a follower's append responses. If that loop also read heartbeat responses, a slow
+ * apply could delay them until the leader stepped down. Heartbeats therefore have their own link,
+ * whose loop never applies entries.
  *
  * @param calls carries everything except heartbeats and pings
  * @param pings never runs the engine's code, so it works while the engine is blocked
-  */
+ */
 record PeerLinks(PeerLink calls, PeerLink heartbeats, PeerLink pings) {
-    /** Connects all three links, so that neither an election nor the first heartbeat waits for a connect. */
+    /**
+     * Connects all three links, so that neither an election nor the first heartbeat waits for a
+     * connect.
+     */
     void startConnecting() {
         calls.startConnecting();
         heartbeats.startConnecting();

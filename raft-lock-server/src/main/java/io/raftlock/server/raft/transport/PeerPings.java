@@ -74,8 +74,8 @@ public final class PeerPings {
     }
 
     /**
-     * Returns the client address from the peer's last reply, or an empty optional if the peer does not
-     * respond as a member of this cluster. The address is an empty string if the peer's version
+     * Returns the client address from the peer's last reply, or an empty optional if the peer does
+     * not respond as a member of this cluster. The address is an empty string if the peer's version
      * does not send it.
      */
     public Optional<String> replyOf(Endpoint peer) {

@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's report on its own progress. It is sent in an extra field of each ping response; older versions ignore that field.
+ * A node's report on its own progress. It is sent in an extra field of each ping response; older
+ * versions ignore that field.
  *
  * @param position the index of the last entry that the node has both synced and applied
- * @param delayMillis the longest recent delay in the node's work, such as syncing or applying entries
- * @param handovers the number of consecutive times that a slow leader has handed over leadership without the cluster recovering
+ * @param delayMillis the longest recent delay in the node's work, such as syncing or applying
+ *     entries
+ * @param handovers the number of consecutive times that a slow leader has handed over leadership
+ *     without the cluster recovering
  * @param isStalled whether the node has stopped making progress, or is too slow to serve clients
  * @param leaderId the leader according to the node's Raft engine, or empty
  * @param obstacle why the node cannot grant locks even though it is the leader, or empty

@@ -8,7 +8,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 
-/** Tells a plaintext caller that the port requires TLS, and closes the connection. This handler replaces the {@link InboundConnection}, which would otherwise still serve the requests read before the close. */
+/**
+ * Tells a plaintext caller that the port requires TLS, and closes the connection. This handler
+ * replaces the {@link InboundConnection}, which would otherwise still serve the requests read
+ * before the close.
+ */
 final class PlainRefusal extends SimpleChannelInboundHandler<Frame> {
     private static final Message EXPECTS_TLS =
             InboundConnection.error(

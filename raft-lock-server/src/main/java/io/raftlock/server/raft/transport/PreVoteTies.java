@@ -11,13 +11,17 @@ import java.util.function.LongSupplier;
 /**
  * Avoids split votes by letting one node go first when several lose their leader at the same
  * moment. Otherwise all would vote for themselves, and the cluster would have no leader for another
- * election timeout. This node always yields to a node with a more up-to-date log, which would never vote for it.
+ * election timeout. This node always yields to a node with a more up-to-date log, which would never
+ * vote for it.
  *
  * <p>This class only denies pre-votes, which ask whether an election could succeed, and are not
  * binding: denying one can delay an election, but never leads to two leaders. Thread-safe.
  */
 final class PreVoteTies {
-    /** The period within which two pre-votes count as a tie. It is longer than a pre-vote plus the following vote, but much shorter than an election timeout. */
+    /**
+     * The period within which two pre-votes count as a tie. It is longer than a pre-vote plus the
+     * following vote, but much shorter than an election timeout.
+     */
     private static final long TIE_WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** This node's latest pre-vote activity, kept in one object so that it changes atomically. */
@@ -39,7 +43,10 @@ final class PreVoteTies {
         lastActivity = new AtomicReference<>(new Activity(longAgo, new LogId(), longAgo));
     }
 
-    /** Returns whether this node may request pre-votes, and records the request if so. It may not if it has just granted a pre-vote. */
+    /**
+     * Returns whether this node may request pre-votes, and records the request if so. It may not if
+     * it has just granted a pre-vote.
+     */
     boolean mayRequest(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();
         Activity activity = currentActivity();
@@ -53,7 +60,11 @@ final class PreVoteTies {
         return false;
     }
 
-    /** Returns whether this node may grant the pre-vote, and records the grant if so. It may not if it has just requested pre-votes itself and wins the tie. This node wins if its address sorts first and its log is at least as up-to-date as the requester's. */
+    /**
+     * Returns whether this node may grant the pre-vote, and records the grant if so. It may not if
+     * it has just requested pre-votes itself and wins the tie. This node wins if its address sorts
+     * first and its log is at least as up-to-date as the requester's.
+     */
     boolean mayGrant(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();
         Activity activity = currentActivity();
@@ -62,7 +73,8 @@ final class PreVoteTies {
                 || endOfLog(request).compareTo(activity.lastEntryAtRequest) > 0) {
             if (lastActivity.compareAndSet(
                     activity,
-                    new Activity(activity.lastRequestNanos, activity.lastEntryAtRequest, nowNanos))) {
+                    new Activity(
+                            activity.lastRequestNanos, activity.lastEntryAtRequest, nowNanos))) {
                 return true;
             }
             activity = currentActivity();

@@ -28,8 +28,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The messages that nodes exchange. The requests of JRaft's CLI have no wire code, so nobody who reaches the
- * port can change the membership with them.
+ * The messages that nodes exchange. The requests of JRaft's CLI have no wire code, so nobody who
+ * reaches the port can change the membership with them.
  *
  * <p>The code of a response is that of its request plus one. A code is never reused.
  */
@@ -116,8 +116,8 @@ public enum RaftMessage {
     }
 
     /**
-     * Returns the sender's JRaft peer id, or null for a request that any node may send.
-     * Only requests that can change a node's term, log or state name their sender.
+     * Returns the sender's JRaft peer id, or null for a request that any node may send. Only
+     * requests that can change a node's term, log or state name their sender.
      */
     static @Nullable String senderOf(Message request) {
         if (request instanceof AppendEntriesRequest append) {

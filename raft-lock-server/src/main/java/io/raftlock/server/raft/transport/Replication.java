@@ -37,10 +37,15 @@ public final class Replication {
      *
      * @param peerId the follower's peer id, which distinguishes a replacement at the same address
      * @param term the leader's term; in a later term, the entry may legitimately be truncated
-     * @param isBehindSnapshot whether the leader's snapshot already extended past the entry when it was acknowledged
+     * @param isBehindSnapshot whether the leader's snapshot already extended past the entry when it
+     *     was acknowledged
      */
     private record Match(
-            String peerId, long term, long index, boolean isBehindSnapshot, long acknowledgedNanos) {
+            String peerId,
+            long term,
+            long index,
+            boolean isBehindSnapshot,
+            long acknowledgedNanos) {
         boolean isFor(AppendEntriesRequest request) {
             return term == request.getTerm() && peerId.equals(request.getPeerId());
         }
@@ -52,13 +57,15 @@ public final class Replication {
     private volatile long snapshotIndex;
 
     /**
-     * The index of a snapshot that a follower could not install. That snapshot may be damaged, so sending it again does not count as {@linkplain #isFollowerCatchingUp catching up}.
+     * The index of a snapshot that a follower could not install. That snapshot may be damaged, so
+     * sending it again does not count as {@linkplain #isFollowerCatchingUp catching up}.
      */
     private volatile long rejectedSnapshotIndex;
 
     /**
-     * Sets whether this node is withdrawn from leadership. A withdrawn node sends nothing that would keep the others from
-     * electing a leader, and does not run for election. It still votes and follows.
+     * Sets whether this node is withdrawn from leadership. A withdrawn node sends nothing that
+     * would keep the others from electing a leader, and does not run for election. It still votes
+     * and follows.
      */
     public void setWithdrawn(boolean withdrawn) {
         isWithdrawn = withdrawn;
@@ -85,7 +92,9 @@ public final class Replication {
         return (snapshotTransfers.get() > 0 && rejectedSnapshotIndex != snapshotIndex)
                 || matches.values().stream()
                         .anyMatch(
-                                match -> match.isBehindSnapshot && now - match.acknowledgedNanos < IDLE_NANOS);
+                                match ->
+                                        match.isBehindSnapshot
+                                                && now - match.acknowledgedNanos < IDLE_NANOS);
     }
 
     /**
@@ -118,7 +127,8 @@ public final class Replication {
     }
 
     /**
-     * Records that a request is being sent. Must be followed by exactly one call of {@link #requestEnded}.
+     * Records that a request is being sent. Must be followed by exactly one call of {@link
+     * #requestEnded}.
      */
     void requestStarted(Message request) {
         if (request instanceof InstallSnapshotRequest) {

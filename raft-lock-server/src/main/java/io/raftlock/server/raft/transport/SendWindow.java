@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * memory. Thread-safe.
  */
 final class SendWindow {
-    /** The limit on calls in flight. It is generous: the Raft engine has only a few append requests in flight to each peer. */
+    /**
+     * The limit on calls in flight. It is generous: the Raft engine has only a few append requests
+     * in flight to each peer.
+     */
     static final int MAX_CALLS = 1_024;
 
     /** The limit on unwritten bytes: a few frames of maximum length. */

@@ -12,12 +12,13 @@ import io.raftlock.server.raft.engine.NodeInternals;
 import java.util.concurrent.Executor;
 
 /**
- * Passes vote requests to the engine, and denies the pre-votes that could lead to a split vote.
- * The check runs after the engine has responded, as this node may have requested pre-votes itself
+ * Passes vote requests to the engine, and denies the pre-votes that could lead to a split vote. The
+ * check runs after the engine has responded, as this node may have requested pre-votes itself
  * meanwhile.
  *
  * <p>A leader denies all pre-votes. On its own, the engine would grant them early in its term and
- * while a follower is slow to answer: with three nodes, one follower's false alarm would then depose the leader.
+ * while a follower is slow to answer: with three nodes, one follower's false alarm would then
+ * depose the leader.
  */
 record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
         implements RpcProcessor<Message> {
@@ -26,7 +27,8 @@ record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
     public void handleRequest(RpcContext context, Message message) {
         RequestVoteRequest request = (RequestVoteRequest) message;
         engine.handleRequest(
-                request.getPreVote() ? new PreVoteContext(context, request, ties) : context, request);
+                request.getPreVote() ? new PreVoteContext(context, request, ties) : context,
+                request);
     }
 
     @Override
@@ -53,7 +55,8 @@ record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
         }
 
         /**
-         * Returns a denial that leaves the candidate's state unchanged. It carries the candidate's current term, which is one less than the term in a pre-vote request.
+         * Returns a denial that leaves the candidate's state unchanged. It carries the candidate's
+         * current term, which is one less than the term in a pre-vote request.
          */
         private RequestVoteResponse denial() {
             return RequestVoteResponse.newBuilder()

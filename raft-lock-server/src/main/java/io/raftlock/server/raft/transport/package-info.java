@@ -1,5 +1,6 @@
 /**
- * The transport between nodes: JRaft's {@code RaftRpcFactory} over Netty, instead of JRaft's default, Bolt. Comments in this package call JRaft <i>the engine</i>.
+ * The transport between nodes: JRaft's {@code RaftRpcFactory} over Netty, instead of JRaft's
+ * default, Bolt. Comments in this package call JRaft <i>the engine</i>.
  *
  * <p>Threading rules. JRaft connects to peers while it holds the node's write lock, and the event
  * loops that handle append requests and their responses wait for that lock. So a connect must never
@@ -10,8 +11,8 @@
  *       from the peer's process: it is done when TCP is connected.
  *   <li>Each peer has its own outbound loop, which runs Raft code only to handle the response to an
  *       append request. At that time the connection is up, so connecting to that peer returns at
- *       once. Once it has released all locks, the loop may apply entries that the
- *       response has committed, and append the next ones.
+ *       once. Once it has released all locks, the loop may apply entries that the response has
+ *       committed, and append the next ones.
  *   <li>Heartbeats have a connection and a loop of their own for each peer. Their responses commit
  *       nothing, so that loop never applies entries, and the leader keeps receiving its followers'
  *       responses while another loop is busy applying.

@@ -258,7 +258,8 @@ class BootstrapTest {
     void savedMembersAreOlderThanAllInTheReplicatedState() {
         Enrollment saved =
                 new Enrollment(State.MEMBER, "d", "x", List.of(member("n1", "n1.test:7101", "d")))
-                        .withMembers(LogPosition.of(1, 0).value(), List.of(member("n1", "a:1", "d")));
+                        .withMembers(
+                                LogPosition.of(1, 0).value(), List.of(member("n1", "a:1", "d")));
         MemberRegistry registry = new MemberRegistry("c", "n1", true, saved, next -> {}, () -> {});
         assertThat(registry.saved().voters()).hasSize(1);
         assertThat(registry.saved().version()).isBetween(1L, LogPosition.of(1, 0).value() - 1);

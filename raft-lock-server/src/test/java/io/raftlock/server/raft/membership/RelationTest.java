@@ -53,7 +53,10 @@ class RelationTest {
     private static Introduction superseded(Introduction node) {
         Enrollment its = node.enrollment();
         return new Introduction(
-                "c", node.nodeId(), false, its.withState(State.SUPERSEDED, its.cluster(), its.members()));
+                "c",
+                node.nodeId(),
+                false,
+                its.withState(State.SUPERSEDED, its.cluster(), its.members()));
     }
 
     /** Members are given as id@address. */

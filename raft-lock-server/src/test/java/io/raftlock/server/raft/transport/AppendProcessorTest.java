@@ -34,7 +34,8 @@ class AppendProcessorTest {
         return request.setData(ByteString.copyFromUtf8(data.toString())).build();
     }
 
-    private static AppendEntriesRequest withoutCoveredEntries(int snapshot, AppendEntriesRequest request) {
+    private static AppendEntriesRequest withoutCoveredEntries(
+            int snapshot, AppendEntriesRequest request) {
         return AppendProcessor.withoutCoveredEntries(new LogId(snapshot, 5), request);
     }
 

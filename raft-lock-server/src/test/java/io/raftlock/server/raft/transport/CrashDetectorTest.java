@@ -83,7 +83,8 @@ class CrashDetectorTest {
         assertThat(CrashDetector.isConnectionRefused(new ConnectTimeoutException())).isFalse();
         assertThat(CrashDetector.isConnectionRefused(new NoRouteToHostException())).isFalse();
         assertThat(CrashDetector.isConnectionRefused(new UnknownHostException())).isFalse();
-        assertThat(CrashDetector.isConnectionRefused(new SocketException("Connection reset"))).isFalse();
+        assertThat(CrashDetector.isConnectionRefused(new SocketException("Connection reset")))
+                .isFalse();
     }
 
     /** Crashes are reported in order, so an earlier one would come before that of another node. */
