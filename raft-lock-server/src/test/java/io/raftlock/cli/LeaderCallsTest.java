@@ -92,10 +92,11 @@ class LeaderCallsTest {
         HostPort balancer = HostPort.parse("balancer:7401");
         HostPort leader = HostPort.parse("n1:7401");
         LeaderSearch search = new LeaderSearch(List.of(balancer), null);
-        search.notLeader(search.next(), leader.toString());
+        search.recordNotLeader(search.next(), leader.toString());
         assertThat(search.next()).isEqualTo(leader);
-        search.failed(leader, "timed out", System.nanoTime() - Duration.ofMinutes(1).toNanos());
-        search.notLeader(search.next(), leader.toString());
+        search.recordNoResponse(
+                leader, "timed out", System.nanoTime() - Duration.ofMinutes(1).toNanos());
+        search.recordNotLeader(search.next(), leader.toString());
         assertThat(search.next()).isEqualTo(balancer);
     }
 
@@ -104,9 +105,9 @@ class LeaderCallsTest {
         String unreachable = TestPorts.unusedAddress();
         HostPort balancer = HostPort.parse("balancer:7401");
         LeaderSearch search = new LeaderSearch(List.of(balancer), null);
-        search.notLeader(search.next(), unreachable);
-        search.failed(search.next(), "Connection refused", System.nanoTime());
-        assertThat(search.failure())
+        search.recordNotLeader(search.next(), unreachable);
+        search.recordNoResponse(search.next(), "Connection refused", System.nanoTime());
+        assertThat(search.failureMessage())
                 .startsWith("the leader at " + unreachable + " is unreachable")
                 .contains("session affinity", "balancer:7401 is not the leader");
     }

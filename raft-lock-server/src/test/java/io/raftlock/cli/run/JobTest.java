@@ -36,7 +36,7 @@ class JobTest {
         Duration lease = Duration.ofMinutes(10);
         try (Watchdog watchdog = Watchdog.start()) {
             Job job = touch(watchdog);
-            watchdog.guard(job, Deadlines.of(Deadlines.nowCentis(), lease, lease));
+            watchdog.startJob(job, Deadlines.of(Deadlines.nowCentis(), lease, lease));
             awaitEnd(job);
         }
         assertThat(folder.resolve("ran")).exists();
@@ -50,7 +50,7 @@ class JobTest {
         List<String> command = List.of("sh", "-c", "printenv NAME >\"$0\"", file.toString());
         try (Watchdog watchdog = Watchdog.start()) {
             Job job = Job.prepare(watchdog.gate(), command, Map.of("NAME", name));
-            watchdog.guard(job, Deadlines.of(Deadlines.nowCentis(), lease, lease));
+            watchdog.startJob(job, Deadlines.of(Deadlines.nowCentis(), lease, lease));
             awaitEnd(job);
         }
         assertThat(Files.readString(file)).isEqualTo(name + "\n");

@@ -113,14 +113,14 @@ class LocksPropertyTest {
     }
 
     private void onlyTheHolderPassesOn(LockRecord lock) {
-        assertThatThrownBy(() -> locks.passOn(lock.waiters().get(0), this::grant))
+        assertThatThrownBy(() -> locks.releaseAndAdmit(lock.waiters().get(0), this::grant))
                 .isInstanceOf(IllegalStateException.class);
     }
 
     private void passOn(LockRecord lock) {
         List<Claim> waiters = new ArrayList<>(lock.waiters());
         List<Grant> granted = new ArrayList<>();
-        locks.passOn(
+        locks.releaseAndAdmit(
                 lock.hold().claim(),
                 next -> {
                     granted.add(grant(next));

@@ -101,9 +101,9 @@ class BootstrapTest {
                             .next(before, tell(id, own.own()));
             try {
                 if (step instanceof Step.Join join) {
-                    own.become(before, join.member());
+                    own.saveAndAdopt(before, join.member());
                 } else if (step instanceof Step.Invite invite) {
-                    own.become(before, invite.draft());
+                    own.saveAndAdopt(before, invite.draft());
                     tell(id, own.invitation());
                 }
             } catch (PowerCut cut) {

@@ -78,9 +78,9 @@ class PendingWorkTest {
         for (long now = 10_200; now < 15_000; now += ProgressWatch.INTERVAL_MILLIS) {
             commits.observe(2, 0, now);
         }
-        assertThat(commits.lastedMillis()).isEqualTo(6_000);
+        assertThat(commits.slowPeriodMillis()).isEqualTo(6_000);
 
         commits.observe(3, 0, 15_000);
-        assertThat(commits.lastedMillis()).isZero();
+        assertThat(commits.slowPeriodMillis()).isZero();
     }
 }
