@@ -92,7 +92,7 @@ public final class Sabotage {
                             List.of(
                                     new SourceChange(
                                             "lock/Recalls",
-                                            "List.of() : meantBy(force, lock)",
+                                            "List.of() : selectHolds(force, lock)",
                                             "List.of() : lock.grants(1)"))),
                     Map.entry(
                             "A_QUOTA_REFUSES_ITS_LAST_PLACE",

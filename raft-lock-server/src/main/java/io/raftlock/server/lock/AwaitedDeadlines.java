@@ -22,7 +22,7 @@ final class AwaitedDeadlines {
     private final TreeMap<LockName, Deadline> byName = new TreeMap<>();
 
     /** Updates the lock's entry after a change to its holds or waiters. */
-    void changed(Lock lock) {
+    void update(Lock lock) {
         remove(lock.name());
         Grant earliestHold = lock.waiterCount() == 0 ? null : lock.firstExpired(Long.MAX_VALUE);
         if (earliestHold != null) {

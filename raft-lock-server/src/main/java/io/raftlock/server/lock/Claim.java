@@ -13,11 +13,12 @@ import java.util.List;
  * An acquire request that is either waiting for its lock or holding it.
  *
  * @param number the acquire's request number within its session
+ * @param lock the request: which locks to acquire, in which mode and for which owner
  */
 public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms extras) {
 
     /** The placeholder session id of reservations, which are holds without a session. */
-    static final SessionId NOBODY = new SessionId(0);
+    static final SessionId NO_SESSION = new SessionId(0);
 
     static final Comparator<Claim> ORDER =
             Comparator.comparing(Claim::session).thenComparingLong(Claim::number);
@@ -34,7 +35,7 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
      */
     static Claim reservation(LockRequest request, long secret) {
         return new Claim(
-                NOBODY,
+                NO_SESSION,
                 0,
                 new LockRequest(
                         request.name(), secret, request.maxHoldMillis(), request.metadata()));
@@ -45,12 +46,12 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
      * labels it in listings.
      */
     static Claim key(LockName name) {
-        return new Claim(NOBODY, 0, new LockRequest(name, 0, 0, "Redis key"));
+        return new Claim(NO_SESSION, 0, new LockRequest(name, 0, 0, "Redis key"));
     }
 
     /** Whether this is a reservation: a hold without a session. */
     boolean isReservation() {
-        return session.equals(NOBODY);
+        return session.equals(NO_SESSION);
     }
 
     /** Returns the name of the claim's first lock. */

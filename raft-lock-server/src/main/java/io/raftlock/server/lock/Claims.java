@@ -206,8 +206,8 @@ final class Claims {
             // Notify before the next grant, because version 1 clients receive no recalls.
             notices.add(new Notice.HoldEnded(session.id(), number, hold.token(), EndReason.FORCED));
         }
-        // This can leave a reservation: ExtendHold may have moved the deadline to before the end
-        // of the minimum hold time.
+        // The lock may stay reserved until its minimum hold time ends, because ExtendHold can set
+        // a deadline earlier than that.
         endHold(at, session, hold.claim(), HoldRecord.Outcome.TIME_LIMIT);
         if (forcedRecall == null) {
             notices.add(
@@ -263,7 +263,7 @@ final class Claims {
         if (reservation != null
                 && !reservation.isExpired(clockMillis)
                 && session.recalls().forcedRecall(claim.number()) == null) {
-            session.remove(claim);
+            session.removeHold(claim);
             locks.replace(hold, reservation);
         } else {
             stopHolding(at, session, claim);
@@ -289,7 +289,7 @@ final class Claims {
         if (hold != null
                 && reservation != null
                 && session.recalls().forcedRecall(claim.number()) == null) {
-            session.remove(claim);
+            session.removeHold(claim);
             locks.replace(hold, reservation);
         } else {
             stopHolding(at, session, claim);
@@ -307,7 +307,7 @@ final class Claims {
                                 "the read lock ended while its upgrade waited"));
             }
         }
-        session.remove(claim);
+        session.removeHold(claim);
         releaseAndAdmit(at, claim);
     }
 

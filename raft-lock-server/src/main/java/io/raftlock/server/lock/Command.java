@@ -112,11 +112,11 @@ public sealed interface Command {
             LockName name, long token, long graceMillis, String reason, SessionId session)
             implements Command {
         public ForceRelease(LockName name, long token, long graceMillis, String reason) {
-            this(name, token, graceMillis, reason, Claim.NOBODY);
+            this(name, token, graceMillis, reason, Claim.NO_SESSION);
         }
 
         boolean namesSession() {
-            return !session.equals(Claim.NOBODY);
+            return !session.equals(Claim.NO_SESSION);
         }
 
         /** Whether the hold matches this command's token and session. */
@@ -159,7 +159,7 @@ public sealed interface Command {
      */
     record Attributed(String user, String reason, Command command) implements Command {
         public Attributed {
-            Invariant.check(mayCarry(command.kind()), "only an operator's command is attributed");
+            Invariant.check(mayCarry(command.kind()), "only an operator's command may be attributed");
         }
 
         /**
@@ -170,6 +170,7 @@ public sealed interface Command {
             return new Attributed("", "", close);
         }
 
+        /** Whether this command closes a session whose client gave up on its lease. */
         boolean isGivenUp() {
             return user.isEmpty() && command instanceof CloseSession;
         }

@@ -30,7 +30,7 @@ final class DeadlockText {
                 index = lastIndex;
             }
             Deadlocks.Link link = cycle.get(index);
-            text.append(shortened(link.lock().value()))
+            text.append(abbreviate(link.lock().value()))
                     .append(link.isHold() ? " is held by " : " was asked for earlier by ")
                     .append(
                             index == lastIndex
@@ -45,9 +45,9 @@ final class DeadlockText {
             Claim claim, Function<SessionId, ClientMetadata> clients, Rules rules) {
         ClientMetadata client = clients.apply(claim.session());
         boolean isUnnamed = client.name().isEmpty() && rules.describesUnnamedClients();
-        return (isUnnamed ? "a client" : shortened(client.name()))
+        return (isUnnamed ? "a client" : abbreviate(client.name()))
                 + " on "
-                + shortened(client.host())
+                + abbreviate(client.host())
                 + " (pid "
                 + client.pid()
                 + ", session "
@@ -56,7 +56,7 @@ final class DeadlockText {
     }
 
     /** Abbreviates a long name with an ellipsis. */
-    static String shortened(String text) {
+    static String abbreviate(String text) {
         return text.codePointCount(0, text.length()) <= MAX_NAME_CHARS
                 ? text
                 : text.substring(0, text.offsetByCodePoints(0, MAX_NAME_CHARS)) + "…";

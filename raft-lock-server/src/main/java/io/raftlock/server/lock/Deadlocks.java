@@ -91,7 +91,7 @@ final class Deadlocks {
      *
      * @param claim a claim that is waiting or about to wait
      */
-    static List<Link> closedBy(
+    static List<Link> findCycle(
             Claim claim, Locks locks, BlockedOwners blockedOwners, WorkBudget.Search search) {
         Deadlocks deadlocks = new Deadlocks(locks, blockedOwners, search, claim);
         deadlocks.buildGraph();

@@ -70,12 +70,12 @@ final class FairQueue {
 
     /** Returns the queue with the claim at its end. */
     FairQueue add(Claim claim, long currentGeneration) {
-        Invariant.check(!isFull(), "a queue is bounded");
+        Invariant.check(!isFull(), "the queue must not be full");
         FairQueue queue = writableIn(currentGeneration);
         queue.lastPlace++;
         Invariant.check(
                 queue.waiters.put(claim.owner(), new Place(claim, queue.lastPlace)) == null,
-                "an owner waits once for a lock");
+                "an owner must not wait twice for the same lock");
         if (claim.permits() > 1) {
             queue.largeRequests =
                     queue.largeRequests == null ? new LargeRequests() : queue.largeRequests;
@@ -90,7 +90,7 @@ final class FairQueue {
         FairQueue queue = writableIn(currentGeneration);
         Place place = queue.waiters.remove(claim.owner());
         if (place == null) {
-            throw new IllegalStateException("invariant broken: a waiter is in its queue");
+            throw new IllegalStateException("invariant broken: the waiter is not in the queue");
         }
         if (queue.largeRequests != null) {
             queue.largeRequests.remove(claim, place.number());

@@ -15,7 +15,7 @@ final class Format6Migration {
                 // The latch was only read or awaited, never counted down.
                 latches.remove(latch.name());
             } else {
-                latches.pinChanged(latch.name());
+                latches.updateEvictability(latch.name());
             }
         }
         // Iterate over a copy of the names, since refusals can remove locks.
@@ -25,7 +25,8 @@ final class Format6Migration {
                 waits.refuseOversized(name);
                 claims.admitWaiters(at, name);
             } else if (lock.kind() == LockMode.Kind.LATCH && !latches.isOpen(name)) {
-                // The latch may have been evicted while it was held.
+                // Older formats could evict an open latch while it was held, which left its lock
+                // with permits. Remove them, so that new requests wait for the latch to open.
                 locks.resize(name, 0, false);
             }
         }

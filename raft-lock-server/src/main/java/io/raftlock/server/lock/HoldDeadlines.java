@@ -40,7 +40,7 @@ final class HoldDeadlines {
 
     void remove(Grant grant) {
         if (grant.hasDeadline()) {
-            Invariant.check(inOrder.remove(deadline(grant)), "a hold's deadline is known");
+            Invariant.check(inOrder.remove(deadline(grant)), "a hold's deadline must be indexed");
         }
     }
 

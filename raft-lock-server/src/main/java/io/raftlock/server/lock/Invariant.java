@@ -7,6 +7,7 @@ public final class Invariant {
     /**
      * Checks that a condition holds.
      *
+     * @param description what must be true
      * @throws IllegalStateException if it does not
      */
     public static void check(boolean condition, String description) {

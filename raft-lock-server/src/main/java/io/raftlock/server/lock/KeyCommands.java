@@ -260,7 +260,7 @@ final class KeyCommands {
                     update(
                             name,
                             hold -> {
-                                session.remove(hold.claim());
+                                session.removeHold(hold.claim());
                                 return Grant.key(
                                         hold.claim().name(),
                                         hold.token(),

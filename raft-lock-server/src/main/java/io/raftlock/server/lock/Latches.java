@@ -26,7 +26,7 @@ final class Latches {
     /**
      * Creates an empty table.
      *
-     * @param isPinned whether an open latch must not be evicted; see {@link #pinChanged}
+     * @param isPinned whether an open latch must not be evicted; see {@link #updateEvictability}
      */
     Latches(int capacity, StoredIndex index, Predicate<LockName> isPinned) {
         this.capacity = capacity;
@@ -84,7 +84,7 @@ final class Latches {
                 new SequencedLatch(latch, oldEntry == null ? lastSequence : oldEntry.sequence()));
         index.add(latch.toEntry());
         closedLatchShares.add(latch.client(), latch.isOpen() ? 0 : 1);
-        pinChanged(latch.name());
+        updateEvictability(latch.name());
     }
 
     void remove(LockName name) {
@@ -105,7 +105,7 @@ final class Latches {
      * Re-evaluates whether the latch may be evicted. Must be called whenever the result of {@link
      * #isPinned} may have changed.
      */
-    void pinChanged(LockName name) {
+    void updateEvictability(LockName name) {
         SequencedLatch entry = byName.get(name);
         if (entry != null && entry.latch().isOpen()) {
             evictionOrder.setEvictable(entry.latch(), entry.sequence(), !isPinned.test(name));

@@ -40,7 +40,7 @@ final class LegacyDeadlocks {
      * Returns a cycle of waits that the claim would close, starting at the claim, or an empty list
      * if its locks can become free.
      */
-    List<Link> closedBy(Claim claim) {
+    List<Link> findCycle(Claim claim) {
         steps = 0;
         requester = claim;
         LinkedHashMap<Owner, Claim> stuckWaits = new LinkedHashMap<>();

@@ -91,10 +91,10 @@ final class Lock {
         return grants(Integer.MAX_VALUE);
     }
 
-    /** Returns up to {@code most} holds, oldest first. The hold of a mutex is always included. */
-    List<Grant> grants(int most) {
+    /** Returns up to {@code maxCount} holds, oldest first. The hold of a mutex is always included. */
+    List<Grant> grants(int maxCount) {
         if (holds != null) {
-            return holds.first(most);
+            return holds.first(maxCount);
         }
         return grant == null ? List.of() : List.of(grant);
     }
@@ -122,9 +122,9 @@ final class Lock {
     }
 
     /** Returns expired holds that were granted with this token, oldest first. */
-    List<Grant> expiredHolds(long token, long clockMillis, int most) {
+    List<Grant> expiredHolds(long token, long clockMillis, int maxCount) {
         if (holds != null) {
-            return holds.index().withToken(token, clockMillis, most);
+            return holds.index().withToken(token, clockMillis, maxCount);
         }
         return grant != null && grant.token() == token && grant.isExpired(clockMillis)
                 ? List.of(grant)
@@ -132,9 +132,9 @@ final class Lock {
     }
 
     /** Returns holds whose fencing token or {@link SpareTokens} match the given token. */
-    List<Grant> withToken(long token, int most) {
+    List<Grant> withToken(long token, int maxCount) {
         if (holds != null) {
-            return holds.index().withToken(token, Long.MAX_VALUE, most);
+            return holds.index().withToken(token, Long.MAX_VALUE, maxCount);
         }
         return grant != null && grant.token() <= token && token <= grant.lastToken()
                 ? List.of(grant)
@@ -318,8 +318,8 @@ final class Lock {
     }
 
     /** Returns the first waiters. */
-    List<Claim> waiters(int most) {
-        List<Claim> queue = waiters == null ? List.of() : waiters.first(most);
+    List<Claim> waiters(int maxCount) {
+        List<Claim> queue = waiters == null ? List.of() : waiters.first(maxCount);
         Claim upgrade = upgrade();
         if (upgrade == null) {
             return queue;
@@ -327,7 +327,7 @@ final class Lock {
         List<Claim> all = new ArrayList<>(queue.size() + 1);
         all.add(upgrade);
         all.addAll(queue);
-        return all.subList(0, Math.min(most, all.size()));
+        return all.subList(0, Math.min(maxCount, all.size()));
     }
 
     // -- changes
@@ -349,7 +349,7 @@ final class Lock {
             return with(grant, holds.withUpgrade(null), waiters);
         }
         if (waiters == null) {
-            throw new IllegalStateException("invariant broken: a waiter is in a queue");
+            throw new IllegalStateException("invariant broken: the waiter's lock has no queue");
         }
         return with(grant, holds, waiters.remove(claim, generation));
     }

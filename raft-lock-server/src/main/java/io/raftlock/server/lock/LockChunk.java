@@ -90,7 +90,7 @@ final class LockChunk {
                 high = middle;
             }
         }
-        Invariant.check(locks.get(low) == lock, "only the current version of a lock changes");
+        Invariant.check(locks.get(low) == lock, "only the current version of a lock may change");
         return low;
     }
 }

@@ -83,7 +83,7 @@ final class LockChunks {
     }
 
     private int indexOfChunkWith(long sequence) {
-        Invariant.check(!chunks.isEmpty(), "a lock is in a chunk");
+        Invariant.check(!chunks.isEmpty(), "there must be at least one chunk");
         int low = 0;
         int high = chunks.size() - 1;
         while (low < high) {

@@ -126,7 +126,7 @@ final class LockCommands {
         }
         boolean isUncontended = availability.isUncontended(acquire.lock());
         LockRequest lockRequest =
-                isUncontended ? acquire.lock() : locks.sharingName(acquire.lock());
+                isUncontended ? acquire.lock() : locks.withCanonicalName(acquire.lock());
         Claim claim = new Claim(session.id(), acquire.number(), lockRequest, extras);
         endExpired(at, claim.names());
         Outcome quotaRefusal = quotas.refusalForLocks(session, claim);

@@ -110,7 +110,7 @@ public final class LockStateMachine {
 
     /** Applies one entry. Every command produces an outcome, even an invalid one. */
     public Applied apply(long index, Entry entry) {
-        Invariant.check(index > appliedIndex, "an entry is applied once, in order");
+        Invariant.check(index > appliedIndex, "entries must be applied once, in order");
         appliedIndex = index;
         clockMillis = Math.max(clockMillis, entry.stampMillis());
         notices = new ArrayList<>();
@@ -129,7 +129,7 @@ public final class LockStateMachine {
             setPassing.afterCommand(at);
         }
         long firstSpare = epoch.numberAt(LogPosition.of(index, 0)) + outcomes.size();
-        recalls.entryEnded(
+        recalls.issueSpareTokens(
                 new SpareTokens(firstSpare, LogPosition.MAX_BATCH - outcomes.size()), notices);
         reports.endEntry(positionOf(index));
         return effect;
@@ -283,16 +283,16 @@ public final class LockStateMachine {
 
     /**
      * Returns the session's {@linkplain Recall recalls} to include in a keep-alive response; see
-     * {@link SessionRecalls#toTell}.
+     * {@link SessionRecalls#forKeepAlive}.
      */
     public List<Recall> recalls(SessionId id, long turn) {
         return recalls(id, turn, SessionRecalls.MAX_PER_KEEP_ALIVE);
     }
 
-    /** Like {@link #recalls(SessionId, long)}, with the given page size. */
+    /** Like {@link #recalls(SessionId, long)}, with the given page size. If the recalls need several pages, {@code turn} selects one. */
     public List<Recall> recalls(SessionId id, long turn, int pageSize) {
         Session session = sessions.find(id);
-        return session == null ? List.of() : session.recalls().toTell(turn, pageSize);
+        return session == null ? List.of() : session.recalls().forKeepAlive(turn, pageSize);
     }
 
     /** Returns the {@link SpareTokens} of a cached hold; none once the hold has been recalled. */

@@ -153,7 +153,7 @@ final class Locks {
     Lock get(LockName name) {
         Lock lock = byName.get(name);
         if (lock == null) {
-            throw new IllegalStateException("invariant broken: a lock in use is kept");
+            throw new IllegalStateException("invariant broken: the lock is not in the table");
         }
         return lock;
     }
@@ -171,7 +171,7 @@ final class Locks {
     }
 
     /** Returns an equal request that reuses the name instance of the lock, if it is in use. */
-    LockRequest sharingName(LockRequest request) {
+    LockRequest withCanonicalName(LockRequest request) {
         Lock lock = byName.get(request.name());
         return lock == null
                 ? request
@@ -211,7 +211,7 @@ final class Locks {
         byName.put(lock.name(), lock);
         freeCount += lock.isFree() ? 1 : 0;
         trackKeptFreeLock(lock);
-        awaitedDeadlines.changed(lock);
+        awaitedDeadlines.update(lock);
         updateTotals(lock, 1);
     }
 
@@ -226,7 +226,7 @@ final class Locks {
     private void updateTotals(Lock lock, int delta) {
         totals.adjustLockCount(lock, delta);
         if (lock.kind() == LockMode.Kind.LATCH) {
-            latches.pinChanged(lock.name());
+            latches.updateEvictability(lock.name());
         }
     }
 
@@ -298,6 +298,7 @@ final class Locks {
         setPasses.waitEnded(claim);
     }
 
+    /** Records the waiter for {@link SetPassing} to check after the current command. */
     private void noteBlocked(Claim waiter) {
         if (!keptFreeLocks.isEmpty() && rules.letsHoldersBypassSets()) {
             newlyBlockedWaiters.add(waiter);
@@ -314,7 +315,7 @@ final class Locks {
     void releaseAndAdmit(Claim claim, Admission admission) {
         Grant ended = grantOf(claim);
         if (ended == null) {
-            throw new IllegalStateException("invariant broken: only a holder passes a lock on");
+            throw new IllegalStateException("invariant broken: the released claim has no hold");
         }
         totals.holdEnded(ended);
         for (LockName name : claim.names()) {
@@ -404,7 +405,7 @@ final class Locks {
         byName.put(replacement.name(), replacement);
         freeCount += (replacement.isFree() ? 1 : 0) - (lock.isFree() ? 1 : 0);
         trackKeptFreeLock(replacement);
-        awaitedDeadlines.changed(replacement);
+        awaitedDeadlines.update(replacement);
     }
 
     // -- snapshots

@@ -84,8 +84,8 @@ public sealed interface Outcome {
     }
 
     /**
-     * A command proposed by the leader itself had no effect, because it was overtaken by another
-     * change to the state on which it was based.
+     * A command proposed by the leader itself had no effect, because it was stale: the state
+     * changed between the proposal and its application.
      */
     record Overtaken() implements Outcome {
         @Override

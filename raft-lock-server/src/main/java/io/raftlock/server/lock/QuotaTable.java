@@ -55,12 +55,13 @@ public final class QuotaTable {
             // The empty name stands for the default quota of all clients.
             quota = quotas.get(new Key(scope, "", resource));
         }
+        // most() is the quota's limit.
         if (quota == null || amount <= quota.most()) {
             return null;
         }
         // No formatter: the text is replicated, and must not depend on the node's locale.
         return (isClient ? "the client \"" : "the prefix \"")
-                + DeadlockText.shortened(name)
+                + DeadlockText.abbreviate(name)
                 + "\" has reached its quota of "
                 + resource.name().toLowerCase(Locale.ROOT)
                 + ", which is "

@@ -56,7 +56,8 @@ public final class Quotas {
 
     /** Sets or removes a quota. Existing usage above it is unaffected. */
     Outcome set(Quota quota) {
-        if (quota.most() < 0) {
+        long limit = quota.most();
+        if (limit < 0) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         if (isForPrefix(quota) && !PREFIX_RESOURCES.contains(quota.resource())) {

@@ -45,7 +45,7 @@ final class Recalls {
      * not get any. If the lock has waiters, the hold gets tokens only if it is a {@linkplain
      * Claim#isProxy proxy} for several callers in its client, and it is recalled at once.
      */
-    void entryEnded(SpareTokens spare, List<Notice> notices) {
+    void issueSpareTokens(SpareTokens spare, List<Notice> notices) {
         List<Notice> recallNotices = new ArrayList<>(0);
         for (Claim claim : tokenRequests) {
             Lock lock = locks.find(claim.name());
@@ -107,7 +107,7 @@ final class Recalls {
                     ErrorCode.CHANGE_REFUSED,
                     "several holds share this token: name the session of the one to release");
         }
-        List<Grant> holds = lock == null ? List.of() : meantBy(force, lock);
+        List<Grant> holds = lock == null ? List.of() : selectHolds(force, lock);
         long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
         for (Grant hold : holds) {
             reports.recordForcedRelease(hold, force.reason());
@@ -143,7 +143,7 @@ final class Recalls {
     }
 
     /** Returns the lock's holds that the forced release selects by token and session. */
-    private List<Grant> meantBy(Command.ForceRelease force, Lock lock) {
+    private List<Grant> selectHolds(Command.ForceRelease force, Lock lock) {
         Session session = force.namesSession() ? sessions.find(force.session()) : null;
         // Scan the session's holds or the lock's, whichever are fewer.
         int maxCount = session == null ? Integer.MAX_VALUE : session.holdCount() + 1;

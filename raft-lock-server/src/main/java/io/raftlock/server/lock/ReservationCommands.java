@@ -43,7 +43,7 @@ final class ReservationCommands {
         }
         long untilMillis = Math.max(hold.minEndMillis(), clockMillis + reservedMillis);
         claims.reports().ended(hold, HoldRecord.Outcome.DETACHED);
-        session.remove(hold.claim());
+        session.removeHold(hold.claim());
         locks.replace(
                 hold,
                 hold.toReservation(untilMillis, detach.secret(), claims.chargedClient(session)));
@@ -57,9 +57,9 @@ final class ReservationCommands {
                 || takeUp.secret() == 0) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        Claim claim = new Claim(session.id(), takeUp.number(), locks.sharingName(wanted));
+        Claim claim = new Claim(session.id(), takeUp.number(), locks.withCanonicalName(wanted));
         // A reservation has no session, and its secret serves as the owner number.
-        Owner nobody = new Owner(Claim.NOBODY, takeUp.secret());
+        Owner nobody = new Owner(Claim.NO_SESSION, takeUp.secret());
         Grant reserved = locks.findHold(wanted.name(), nobody, reservedToken(takeUp));
         if (reserved == null || reserved.isExpired(claims.clockMillis())) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);

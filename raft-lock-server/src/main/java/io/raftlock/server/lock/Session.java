@@ -159,7 +159,7 @@ final class Session {
     }
 
     void addHold(Claim claim) {
-        Invariant.check(holds.add(claim), "a request claims once");
+        Invariant.check(holds.add(claim), "a request must have only one claim");
         holdsByOwner.added(claim);
         proxyCount += claim.isProxy() ? 1 : 0;
         usage.add(Quota.Resource.LOCKS, claim.lockCount());
@@ -168,9 +168,8 @@ final class Session {
         }
     }
 
-    /** Removes a hold. */
-    void remove(Claim claim) {
-        Invariant.check(holds.remove(claim), "a hold is known to its session");
+    void removeHold(Claim claim) {
+        Invariant.check(holds.remove(claim), "a hold must be known to its session");
         holdsByOwner.removed(claim);
         usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         recalls.holdEnded(claim.number());
@@ -181,7 +180,7 @@ final class Session {
     }
 
     void addWait(Claim claim) {
-        Invariant.check(waits.add(claim), "a request claims once");
+        Invariant.check(waits.add(claim), "a request must have only one claim");
         usage.add(Quota.Resource.LOCKS, claim.lockCount());
         usage.add(Quota.Resource.WAITERS, claim.lockCount());
         proxyCount += claim.isProxy() ? 1 : 0;
@@ -190,7 +189,7 @@ final class Session {
     }
 
     void removeWait(Claim claim) {
-        Invariant.check(waits.remove(claim), "a wait is known to its session");
+        Invariant.check(waits.remove(claim), "a wait must be known to its session");
         usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         usage.add(Quota.Resource.WAITERS, -claim.lockCount());
         proxyCount -= claim.isProxy() ? 1 : 0;
@@ -199,7 +198,7 @@ final class Session {
     }
 
     private void updateBlocked(Claim claim) {
-        blockedOwners.update(claim.owner(), hasHolds(claim));
+        blockedOwners.update(claim.owner(), ownerHoldsAnyLock(claim));
     }
 
     int waitCount() {
@@ -211,7 +210,7 @@ final class Session {
     }
 
     /** Whether the claim's owner holds any lock. */
-    boolean hasHolds(Claim claim) {
+    boolean ownerHoldsAnyLock(Claim claim) {
         return holdsByOwner.hasAny(claim);
     }
 
@@ -250,7 +249,7 @@ final class Session {
     boolean callerHoldsAnyLock(Claim request) {
         return request.nestedIn() != 0
                 || !request.lock().terms().inUse().isEmpty()
-                || hasHolds(request);
+                || ownerHoldsAnyLock(request);
     }
 
     /**

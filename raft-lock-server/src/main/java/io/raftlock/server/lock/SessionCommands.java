@@ -17,7 +17,7 @@ final class SessionCommands {
     private final Claims claims;
     private final Rules rules;
 
-    /** Offsets the id of every session and user. */
+    /** Derives session and user ids from log positions. After a restore from a backup, it adds an offset so that new ids exceed all earlier ones. */
     private final Epoch epoch;
 
     private long clockMillis;

@@ -81,7 +81,7 @@ final class SessionRecalls {
      * @param pageSelector selects the page, modulo the number of pages, if the pending recalls do
      *     not fit into one
      */
-    List<Recall> toTell(long pageSelector, long pageSize) {
+    List<Recall> forKeepAlive(long pageSelector, long pageSize) {
         if (pendingRecalls.isEmpty() && enforcedRecalls.isEmpty()) {
             return List.of();
         }

@@ -59,7 +59,7 @@ final class Sessions {
     Session get(SessionId id) {
         Session session = byId.get(id);
         if (session == null) {
-            throw new IllegalStateException("invariant broken: a claim's session is open");
+            throw new IllegalStateException("invariant broken: the session is not open");
         }
         return session;
     }
@@ -101,8 +101,8 @@ final class Sessions {
         session.requests().chargeTo(footprint);
         session.recalls().chargeTo(footprint);
         checkpointCount += session.hasCheckpoint() ? 1 : 0;
-        Invariant.check(byId.put(session.id(), session) == null, "a session id is used once");
-        Invariant.check(bySecret.put(session.secret(), session) == null, "a secret is used once");
+        Invariant.check(byId.put(session.id(), session) == null, "a session id must be unique");
+        Invariant.check(bySecret.put(session.secret(), session) == null, "a secret must be unique");
     }
 
     void remove(Session session) {

@@ -167,7 +167,7 @@ final class SharedHolds {
         SharedHolds holds = writableIn(currentGeneration);
         HoldIndex.SequencedHold removedEntry = holds.grants.remove(Key.of(claim));
         if (removedEntry == null) {
-            throw new IllegalStateException("invariant broken: a hold is known");
+            throw new IllegalStateException("invariant broken: the claim has no hold");
         }
         index.remove(removedEntry);
         Grant ended = removedEntry.hold();

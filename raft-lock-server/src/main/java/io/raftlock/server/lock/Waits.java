@@ -58,15 +58,15 @@ final class Waits {
             return null;
         }
         // Only an owner that others wait for can be part of a cycle.
-        boolean holdsAnything = session.hasHolds(claim) || !claim.lock().terms().inUse().isEmpty();
+        boolean holdsAnything = session.ownerHoldsAnyLock(claim) || !claim.lock().terms().inUse().isEmpty();
         BlockedOwners blocked = sessions.blockedOwners();
         List<Deadlocks.Link> cycle = List.of();
         if (rules.letsHoldersBypassSets()) {
             if (holdsAnything) {
-                cycle = Deadlocks.closedBy(claim, locks, blocked, budget.search());
+                cycle = Deadlocks.findCycle(claim, locks, blocked, budget.search());
             }
         } else if (holdsAnything || blocked.waitOf(claim.owner()) != null) {
-            cycle = new LegacyDeadlocks(locks, blocked).closedBy(claim);
+            cycle = new LegacyDeadlocks(locks, blocked).findCycle(claim);
         }
         return cycle.isEmpty()
                 ? null

@@ -44,7 +44,7 @@ final class History {
         double seconds = (double) Math.max(1, nowNanos - lastNanos) / 1e9;
         lastTotals = totals;
         lastNanos = nowNanos;
-        // The wall clock may have been set back.
+        // If the wall clock was set back, drop the samples that would now be out of order.
         samples.removeIf(sample -> sample.timeMillis() >= timeMillis);
         if (samples.size() == CAPACITY) {
             samples.removeFirst();

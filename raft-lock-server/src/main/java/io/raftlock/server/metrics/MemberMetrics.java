@@ -34,7 +34,7 @@ record MemberMetrics(String name, Supplier<ClusterView> view, Supplier<ClusterHe
         gauge(
                 registry,
                 "raftlock.configured.failure.tolerance",
-                "The failure tolerance when all members run and vote",
+                "The failure tolerance when all members are running and can vote",
                 ClusterHealth::configuredFailureTolerance);
         gauge(
                 registry,
@@ -49,7 +49,7 @@ record MemberMetrics(String name, Supplier<ClusterView> view, Supplier<ClusterHe
         gauge(
                 registry,
                 "raftlock.grace.remaining.seconds",
-                "What is left of the grace period after a restore",
+                "Time remaining in the restore grace period",
                 clusterHealth -> (double) clusterHealth.progress().graceLeftMillis() / 1e3);
     }
 

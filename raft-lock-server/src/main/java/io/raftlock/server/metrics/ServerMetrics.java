@@ -155,19 +155,19 @@ public final class ServerMetrics implements AutoCloseable {
                 s -> s.cachedCount());
         histogram(
                 "raftlock_acquire_seconds",
-                "From the arrival of an acquire to its grant, on the leader",
+                "Time from the arrival of an acquire to its grant, on the leader",
                 acquires);
         histogram(
                 "raftlock_hold_seconds",
-                "From a grant to the end of its hold, on the leader",
+                "Time from a grant to the end of its hold, on the leader",
                 holds);
         histogram(
                 "raftlock_list_read_seconds",
-                "How long a list request delayed the applying of entries",
+                "How long a list request blocked the state machine",
                 listReads);
         gauge(
                 "raftlock.list.read.longest.seconds",
-                "The longest read for a list request since the start",
+                "Longest time that a list request has blocked the state machine since startup",
                 longestListReadNanos,
                 nanos -> nanos.doubleValue() / 1e9);
         for (EndReason reason : List.of(EndReason.SESSION_EXPIRED, EndReason.SESSION_CLOSED)) {
@@ -195,7 +195,7 @@ public final class ServerMetrics implements AutoCloseable {
         }
         stateGauge(
                 "raftlock.state.bytes",
-                "Estimated heap of the state",
+                "Estimated heap usage of the state",
                 log,
                 s -> s.footprintBytes());
     }
@@ -204,7 +204,7 @@ public final class ServerMetrics implements AutoCloseable {
     public void showStateLimit(long bytes) {
         gauge(
                 "raftlock.state.limit.bytes",
-                "Heap of the state at which this node, as leader, refuses to add to it",
+                "Limit on the state's heap usage, enforced while this node is the leader",
                 bytes,
                 Long::doubleValue);
     }
@@ -232,10 +232,10 @@ public final class ServerMetrics implements AutoCloseable {
 
     /** Registers the metrics of the Raft group. */
     public void watch(GroupMetrics group) {
-        histogram("raftlock_log_sync_seconds", "A write to the log, with its sync", group.syncs());
+        histogram("raftlock_log_sync_seconds", "Duration of a log write, including the sync", group.syncs());
         histogram(
                 "raftlock_commit_seconds",
-                "From the proposal of an entry to its commit, on the leader",
+                "Time from the proposal of an entry to its commit, on the leader",
                 group.commits());
         gauge(
                 "raftlock.snapshot.age.seconds",
@@ -283,7 +283,7 @@ public final class ServerMetrics implements AutoCloseable {
         GaugeSnapshot.Builder gauge =
                 GaugeSnapshot.builder()
                         .name("raftlock_peer_reachable")
-                        .help("1 if that voter answers, on the leader");
+                        .help("1 if the voter is reachable; reported only by the leader");
         peers.forEach(
                 (id, isReachable) ->
                         gauge.dataPoint(
@@ -390,6 +390,7 @@ public final class ServerMetrics implements AutoCloseable {
         }
     }
 
+    /** Counts a lost hold. Ignores outcomes that are not losses, such as a release. */
     public void holdLost(HoldRecord.Outcome cause) {
         increment(lostHolds.get(cause));
     }

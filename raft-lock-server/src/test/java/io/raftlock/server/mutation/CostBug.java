@@ -8,8 +8,9 @@ public enum CostBug {
             "generation == older.generation && upgrade == null ?"),
     AN_EXPIRY_SCANS_ALL_HOLDS(
             "lock/Lock",
-            "holds.index().withToken(token, clockMillis, most)",
-            "grants().stream().filter(hold -> hold.token() == token && hold.isExpired(clockMillis)).limit(most).toList()"),
+            "holds.index().withToken(token, clockMillis, maxCount)",
+            "grants().stream().filter(hold -> hold.token() == token"
+                    + " && hold.isExpired(clockMillis)).limit(maxCount).toList()"),
     THE_JDK_COPIES_ALL_WAITERS(
             "lock/FairQueue",
             "waiters.values().iterator()",
@@ -17,8 +18,8 @@ public enum CostBug {
     A_READ_WALKS_ALL_DEADLINES("lock/HoldDeadlines", ".takeWhile(", ".filter("),
     A_SEARCH_HAS_NO_BOUND(
             "lock/Waits",
-            "closedBy(claim, locks, blocked, budget.search())",
-            "closedBy(claim, locks, blocked, unbounded())",
+            "findCycle(claim, locks, blocked, budget.search())",
+            "findCycle(claim, locks, blocked, unbounded())",
             "private final Rules rules;",
             "private final Rules rules; private WorkBudget.Search unbounded() { WorkBudget own = new WorkBudget(Capacity.STANDARD, rules); own.beginEntry(); return own.search(); }"),
     A_SET_IS_WRITTEN_FOR_EACH_LOCK(
@@ -32,7 +33,7 @@ public enum CostBug {
             "new Place(claim, queue.lastPlace)",
             "new Place(claim, queue.lastPlace, new byte[queue.size() / 8])"),
     THE_FOOTPRINT_OMITS_A_COPIED_NAME(
-            "lock/LockCommands", "locks.sharingName(acquire.lock())", "acquire.lock()");
+            "lock/LockCommands", "locks.withCanonicalName(acquire.lock())", "acquire.lock()");
 
     @SuppressWarnings("ImmutableEnumChecker") // The record copies its list.
     private final SourceChange change;

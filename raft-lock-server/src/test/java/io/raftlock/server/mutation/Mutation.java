@@ -144,7 +144,7 @@ public enum Mutation {
             "lock/Recalls", "name : wanted)", "name : wanted.stream().limit(1).toList())"),
     A_SNAPSHOT_FORGETS_RECALLS("lock/Session", "saved.recalls().forEach(recalls::put);", ""),
     A_KEEP_ALIVE_DOES_NOT_REPEAT_A_RECALL(
-            "lock/LockStateMachine", "session.recalls().toTell(turn, pageSize)", "List.of()"),
+            "lock/LockStateMachine", "session.recalls().forKeepAlive(turn, pageSize)", "List.of()"),
     A_FORCED_RELEASE_ENDS_A_CACHED_HOLD("lock/Recalls", "if (!hold.isCached()) {", "if (true) {"),
     AN_EXTENSION_OUTLASTS_A_FORCED_RELEASE(
             "lock/LockCommands", "forced.deadlineMillis()", "Long.MAX_VALUE"),

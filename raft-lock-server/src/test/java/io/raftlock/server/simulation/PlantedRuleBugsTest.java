@@ -44,7 +44,7 @@ class PlantedRuleBugsTest {
                 "locks.deferred().addAll(from.deferred().admissions());",
                 ""),
         A_RESTORED_LATCH_IS_EVICTED_WHILE_IT_IS_HELD(
-                Check.EQUIVALENCE, "lock/Locks", "latches.pinChanged(lock.name());", ""),
+                Check.EQUIVALENCE, "lock/Locks", "latches.updateEvictability(lock.name());", ""),
         A_RESIZE_LEAVES_OVERSIZED_WAITERS(
                 Check.WAITS_END, "lock/StoredCommands", "waits.refuseOversized(name);", ""),
         AN_UPGRADE_OF_THE_FORMAT_LEAVES_OVERSIZED_WAITERS(
