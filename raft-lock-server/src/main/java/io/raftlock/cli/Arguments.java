@@ -87,14 +87,14 @@ final class Arguments {
     static final class FreeText implements ITypeConverter<String> {
         @Override
         public String convert(String argument) {
-            return isUtf8(argument) ? argument : new InLocale().convert(argument);
+            return isUtf8(argument) ? argument : new LocaleEncodedText().convert(argument);
         }
     }
 
     /**
      * Converts an argument for a child process, which the JVM re-encodes in the locale's charset.
      */
-    static final class InLocale implements ITypeConverter<String> {
+    static final class LocaleEncodedText implements ITypeConverter<String> {
         @Override
         public String convert(String argument) {
             return new String(encode(argument), localeCharset());

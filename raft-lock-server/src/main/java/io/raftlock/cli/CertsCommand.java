@@ -167,7 +167,7 @@ final class CertsCommand implements Callable<Integer> {
         Path certificate = directory.resolve(name + ".pem");
         Path key = directory.resolve(name + ".key");
         try (OutputFile file = writeDraft(key, TrialAuthority.keyPem(identity))) {
-            // No node needs the key of the CA.
+            // No node needs the CA's key, so it stays with the user who runs this command.
             if (!name.equals("ca")) {
                 setKeyOwner(file, key, nodes.containsKey(name));
             }

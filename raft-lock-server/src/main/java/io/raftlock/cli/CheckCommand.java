@@ -84,11 +84,11 @@ final class CheckCommand implements Callable<Integer> {
             while (true) {
                 Thread.sleep(POLL_INTERVAL.toMillis());
                 StatusReport currentReport = probe.ask(endpoints);
-                Optional<String> obstacle =
+                Optional<String> problem =
                         new Redundancy(previousReport, currentReport)
-                                .obstacle(findNode(currentReport));
+                                .whyUnsafe(findNode(currentReport));
                 boolean hasTimedOut = System.nanoTime() - startNanos >= wait.toNanos();
-                if (obstacle.isEmpty() || hasTimedOut) {
+                if (problem.isEmpty() || hasTimedOut) {
                     currentReport
                             .health()
                             .flatMap(ClusterHealth::unavailability)
@@ -99,19 +99,19 @@ final class CheckCommand implements Callable<Integer> {
                                                             "degraded: cannot grant locks: "
                                                                     + why));
                 }
-                if (obstacle.isEmpty()) {
+                if (problem.isEmpty()) {
                     output.print(
-                            json(obstacle), name + " has caught up, and one more node may stop");
+                            json(problem), name + " has caught up, and one more node may stop");
                     return ExitCode.OK;
                 }
                 if (hasTimedOut) {
-                    progress.showNow(obstacle.get());
-                    output.printIfJson(json(obstacle));
+                    progress.showNow(problem.get());
+                    output.printIfJson(json(problem));
                     return currentReport.leader().isEmpty() && currentReport.split().isEmpty()
                             ? ExitCode.NO_LEADER
                             : ExitCode.NOT_REDUNDANT;
                 }
-                progress.show(obstacle.get());
+                progress.show(problem.get());
                 previousReport = currentReport;
             }
         }
@@ -134,11 +134,11 @@ final class CheckCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private ObjectNode json(Optional<String> obstacle) {
+    private ObjectNode json(Optional<String> problem) {
         return JsonText.object()
                 .put("node", name)
-                .put("ok", obstacle.isEmpty())
-                .put("problem", obstacle.orElse(null));
+                .put("ok", problem.isEmpty())
+                .put("problem", problem.orElse(null));
     }
 
     private NodeAnswer findNode(StatusReport report) {

@@ -20,13 +20,13 @@ final class ClusterOptions {
     /** The timeout of the ping in {@link #checkEncryption}. A healthy cluster responds sooner. */
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
-    @Mixin private @Nullable ConnectionOptions targets;
+    @Mixin private @Nullable ConnectionOptions connectionOptions;
 
     @ArgGroup(exclusive = false)
     private @Nullable UserOptions user;
 
-    private ConnectionOptions targets() {
-        return Objects.requireNonNull(targets);
+    private ConnectionOptions connectionOptions() {
+        return Objects.requireNonNull(connectionOptions);
     }
 
     /**
@@ -34,24 +34,24 @@ final class ClusterOptions {
      * CommandException} if the secret is needed but not configured.
      */
     String adminSecret() {
-        return targets().adminSecret(user);
+        return connectionOptions().adminSecret(user);
     }
 
     /** Like {@link #adminSecret}, but returns an empty string if no secret is configured. */
     String adminSecretIfAny() {
-        return targets().adminSecretIfAny(user);
+        return connectionOptions().adminSecretIfAny(user);
     }
 
     /** Returns a new {@link LeaderCalls} for this cluster, which the caller must close. */
     LeaderCalls openLeaderCalls() {
         List<HostPort> nodes = addresses();
-        return new LeaderCalls(targets().calls(user), nodes);
+        return new LeaderCalls(connectionOptions().calls(user), nodes);
     }
 
     /** Returns a client builder configured with the endpoints, credentials and TLS options. */
     RaftLockClient.Builder clientBuilder() {
         RaftLockClient.Builder builder = plaintextClientBuilder();
-        targets().tls().ifPresent(builder::tls);
+        connectionOptions().tls().ifPresent(builder::tls);
         return builder;
     }
 
@@ -62,7 +62,7 @@ final class ClusterOptions {
      * @throws CommandException if the nodes require TLS, and the client does not use it
      */
     void checkEncryption(RaftLockClient client) {
-        if (targets().isEncrypted()) {
+        if (connectionOptions().isEncrypted()) {
             return;
         }
         try {
@@ -70,15 +70,15 @@ final class ClusterOptions {
         } catch (LockException unanswered) {
             // The probe throws if TLS is required. If another failure persists, the caller's next
             // request reports it.
-            try (StatusProbe probe = new StatusProbe(targets().calls())) {
-                StatusReport unused = probe.ask(targets().resolve());
+            try (StatusProbe probe = new StatusProbe(connectionOptions().calls())) {
+                StatusReport unused = probe.ask(connectionOptions().resolve());
             }
         }
     }
 
     /** Whether to fall back to plaintext for nodes that do not use TLS yet. */
     boolean isTlsOptional() {
-        return targets().isTlsOptional();
+        return connectionOptions().isTlsOptional();
     }
 
     /** Like {@link #clientBuilder}, but without TLS. */
@@ -89,13 +89,13 @@ final class ClusterOptions {
                                 addresses().stream()
                                         .map(HostPort::toString)
                                         .toArray(String[]::new));
-        Login login = targets().login(user);
+        Login login = connectionOptions().login(user);
         return login == null
                 ? builder
                 : builder.credentials(new Credentials(login.user(), login.secret()));
     }
 
     private List<HostPort> addresses() {
-        return targets().resolve().stream().map(Endpoint::address).toList();
+        return connectionOptions().resolve().stream().map(Endpoint::address).toList();
     }
 }

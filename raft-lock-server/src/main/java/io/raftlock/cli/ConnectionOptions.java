@@ -102,6 +102,7 @@ final class ConnectionOptions {
                 : Optional.empty();
     }
 
+    /** Returns the nodes to contact, from the options, the environment or a configuration file. */
     List<Endpoint> resolve() {
         return source().endpoints();
     }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "finalize-upgrade",
         description = {
-            "Raises the log format that hold-format keeps back.",
+            "Switches to the newest log format after an upgrade with hold-format.",
             "All members must be upgraded and running. Afterwards, the upgrade cannot be rolled back."
         },
         footer = "  raft-lock finalize-upgrade",

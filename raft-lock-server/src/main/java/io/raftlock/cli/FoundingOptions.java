@@ -137,7 +137,8 @@ final class FoundingOptions {
     }
 
     private static void warnOfUnreachableNodes(Census census, Output output) {
-        for (String node : census.silent()) {
+        List<String> unreachableNodes = census.silent();
+        for (String node : unreachableNodes) {
             output.err()
                     .printf(
                             "raft-lock: no answer from %s: make sure that it never runs with its old data again%n",

@@ -144,7 +144,7 @@ final class HistoryCommand extends LeaderCommand {
                     readPage(
                             leader,
                             new Request.ReadHistory(
-                                    secret, query, cursor, limit - endedHoldCount, false));
+                                    secret, query, cursor, limit - endedHoldCount, /* mayFollowerAnswer= */ false));
             firstPage = firstPage == null ? page : HistoryPages.withGapsOf(firstPage, page);
             for (HoldRecord hold : page.holds()) {
                 endedHoldCount +=
@@ -165,9 +165,10 @@ final class HistoryCommand extends LeaderCommand {
     private static Response.History readPage(LeaderCalls leader, Request.ReadHistory request)
             throws InterruptedException {
         Response.History page = leader.ask(request, Response.History.class);
+        int pageLimit = request.most();
         for (Response otherResponse :
                 leader.askOthers(HistoryPages.nodesToAsk(page), request.forFollower())) {
-            page = HistoryPages.complete(page, otherResponse, request.most());
+            page = HistoryPages.complete(page, otherResponse, pageLimit);
         }
         return page;
     }

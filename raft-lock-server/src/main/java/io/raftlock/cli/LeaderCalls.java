@@ -164,6 +164,7 @@ final class LeaderCalls implements AutoCloseable {
      */
     private Response send(HostPort node, Request request, NodeCalls.Timeouts timeouts) {
         if (calls.hasCredentials() && !areCredentialsChecked) {
+            // Ask the leader which user, if any, it has authenticated the caller as.
             Response credentialsResponse =
                     calls.sendToLeader(node, IgnoredCredentials.QUESTION, timeouts).join();
             if (credentialsResponse instanceof Response.NotLeader

@@ -105,7 +105,7 @@ final class NodeCalls implements AutoCloseable {
      * balancer, a new connection may lead to another node.
      */
     CompletableFuture<Response> sendToLeader(HostPort node, Request request, Timeouts timeouts) {
-        return send(node, request, timeouts, true);
+        return send(node, request, timeouts, /* reusesConnection= */ true);
     }
 
     /**
@@ -113,7 +113,7 @@ final class NodeCalls implements AutoCloseable {
      * which the caller must close, or empty if the request fails.
      */
     Optional<Connection> connect(HostPort node, Duration timeout) {
-        return send(node, new Request.Status(), Timeouts.of(timeout), true)
+        return send(node, new Request.Status(), Timeouts.of(timeout), /* reusesConnection= */ true)
                 .handle((answer, failure) -> Optional.ofNullable(idleConnections.remove(node)))
                 .join();
     }
@@ -247,7 +247,7 @@ final class NodeCalls implements AutoCloseable {
         if (cause instanceof TimeoutException) {
             return timeoutMessage(timeout);
         }
-        // One line, without the address that Netty appends.
+        // Join the lines, and strip the address that Netty appends.
         String message = String.valueOf(cause.getMessage());
         return message.replaceAll("\\s*\\R\\s*", " ").replaceFirst(": [^ ]*[:/][0-9]+$", "");
     }

@@ -19,7 +19,8 @@ record QuotaList(List<QuotaUsage> quotas) {
     }
 
     private static boolean equalsIgnoringLimit(Quota one, Quota other) {
-        return one.equals(new Quota(other.scope(), other.name(), other.resource(), one.most()));
+        int limit = one.most();
+        return one.equals(new Quota(other.scope(), other.name(), other.resource(), limit));
     }
 
     List<String> table() {
@@ -31,12 +32,13 @@ record QuotaList(List<QuotaUsage> quotas) {
                         List.of("FOR", "RESOURCE", "USED", "LIMIT"), List.of("USED", "LIMIT"));
         for (QuotaUsage usage : quotas) {
             Quota quota = usage.quota();
+            int limit = quota.most();
             table.add(
                     List.of(
                             subject(quota),
                             word(quota.resource()),
                             isPerClient(quota) ? "-" : String.valueOf(usage.used()),
-                            String.valueOf(quota.most())));
+                            String.valueOf(limit)));
         }
         return table.lines();
     }
@@ -46,12 +48,13 @@ record QuotaList(List<QuotaUsage> quotas) {
         ArrayNode array = root.putArray("quotas");
         for (QuotaUsage usage : quotas) {
             Quota quota = usage.quota();
+            int limit = quota.most();
             array.addObject()
                     .put("scope", word(quota.scope()))
                     .put("name", quota.name())
                     .put("resource", word(quota.resource()))
                     .put("used", isPerClient(quota) ? null : Integer.valueOf(usage.used()))
-                    .put("limit", quota.most());
+                    .put("limit", limit);
         }
         return root;
     }

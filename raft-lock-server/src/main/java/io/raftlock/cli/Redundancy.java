@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 record Redundancy(StatusReport previousReport, StatusReport currentReport) {
 
     /** Returns why it is not yet safe to restart the next node, or empty if it is safe. */
-    Optional<String> obstacle(NodeAnswer node) {
+    Optional<String> whyUnsafe(NodeAnswer node) {
         if (currentReport.leader().isEmpty()) {
             return Optional.of(
                     currentReport.split().map(ClusterSplit::text).orElse("there is no leader"));

@@ -100,10 +100,10 @@ final class ReleaseCommand extends LeaderCommand {
 
     /** Polls the lock once to see whether the holds have ended. */
     private interface ReleaseCheck {
-        Progress run() throws InterruptedException;
+        ReleaseStatus run() throws InterruptedException;
     }
 
-    private record Progress(LockView view, boolean isReleased) {}
+    private record ReleaseStatus(LockView view, boolean isReleased) {}
 
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
@@ -151,21 +151,21 @@ final class ReleaseCommand extends LeaderCommand {
                             checkedReason),
                     holds);
         }
-        Progress finalProgress =
+        ReleaseStatus finalStatus =
                 awaitRelease(
                         () -> {
                             LockView view = LockView.fetch(leader, secret, name);
-                            return new Progress(view, !isAnyHeld(view, holds));
+                            return new ReleaseStatus(view, !isAnyHeld(view, holds));
                         });
-        if (finalProgress.isReleased() && token == null && hasUnlistedHolders(initialView)) {
+        if (finalStatus.isReleased() && token == null && hasUnlistedHolders(initialView)) {
             print(
                     "unfinished",
                     holds,
-                    finalProgress.view(),
+                    finalStatus.view(),
                     "released the oldest holds; repeat this for the others");
             return ExitCode.NOT_FINISHED;
         }
-        return report(holds, finalProgress);
+        return report(holds, finalStatus);
     }
 
     /**
@@ -191,16 +191,16 @@ final class ReleaseCommand extends LeaderCommand {
                 List.of(), awaitRelease(() -> checkUnlisted(leader, request, deadlineMillis)));
     }
 
-    private Progress checkUnlisted(
+    private ReleaseStatus checkUnlisted(
             LeaderCalls leader, Request.ForceRelease request, long deadlineMillis)
             throws InterruptedException {
         LockView view = LockView.fetch(leader, request.secret(), name);
         if (view.isFree() || view.clockMillis() <= deadlineMillis) {
-            return new Progress(view, view.isFree());
+            return new ReleaseStatus(view, view.isFree());
         }
         return isExpiryPending(leader, request, deadlineMillis)
-                ? new Progress(view, false)
-                : new Progress(LockView.fetch(leader, request.secret(), name), true);
+                ? new ReleaseStatus(view, false)
+                : new ReleaseStatus(LockView.fetch(leader, request.secret(), name), true);
     }
 
     /**
@@ -230,16 +230,16 @@ final class ReleaseCommand extends LeaderCommand {
         return session == null ? request : new Request.ForceReleaseOfSession(request, session);
     }
 
-    private int report(List<Hold> holds, Progress finalProgress) {
-        if (!finalProgress.isReleased()) {
+    private int report(List<Hold> holds, ReleaseStatus finalStatus) {
+        if (!finalStatus.isReleased()) {
             print(
                     "unfinished",
                     holds,
-                    finalProgress.view(),
+                    finalStatus.view(),
                     "not released yet, but the cluster continues with the release");
             return ExitCode.NOT_FINISHED;
         }
-        print("done", holds, finalProgress.view(), "released the hold");
+        print("done", holds, finalStatus.view(), "released the hold");
         return ExitCode.OK;
     }
 
@@ -310,25 +310,25 @@ final class ReleaseCommand extends LeaderCommand {
                                         : holds.contains(Hold.of(holder)));
     }
 
-    private Progress awaitRelease(ReleaseCheck check) throws InterruptedException {
+    private ReleaseStatus awaitRelease(ReleaseCheck check) throws InterruptedException {
         Duration limit = wait == null ? grace.plus(DEFAULT_EXTRA_WAIT) : wait;
         ProgressLines progress = new ProgressLines(output.err(), Duration.ofSeconds(5));
         long startNanos = System.nanoTime();
         while (true) {
-            Progress now = check.run();
-            if (now.isReleased()
+            ReleaseStatus status = check.run();
+            if (status.isReleased()
                     || Duration.ofNanos(System.nanoTime() - startNanos).compareTo(limit) >= 0) {
-                return now;
+                return status;
             }
-            progress.show("waiting for the hold to end: " + now.view().summaryLine());
+            progress.show("waiting for the hold to end: " + status.view().summaryLine());
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
 
-    private void print(String outcome, List<Hold> holds, LockView now, String text) {
+    private void print(String outcome, List<Hold> holds, LockView view, String text) {
         ObjectNode json = JsonText.object().put("outcome", outcome);
         tokens(holds).stream().map(String::valueOf).forEach(json.putArray("tokens")::add);
-        json.set("lock", now.json());
-        output.print(json, text + "; now " + now.summaryLine());
+        json.set("lock", view.json());
+        output.print(json, text + "; now " + view.summaryLine());
     }
 }

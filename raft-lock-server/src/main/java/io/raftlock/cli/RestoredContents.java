@@ -89,9 +89,10 @@ final class RestoredContents {
     }
 
     private static String text(Quota quota) {
+        int limit = quota.most();
         return "%d %s for %s %s"
                 .formatted(
-                        quota.most(),
+                        limit,
                         word(quota.resource()),
                         word(quota.scope()),
                         PrintableText.quoted(quota.name()));

@@ -72,7 +72,7 @@ final class RunCommand implements Callable<Integer> {
             index = "1..*",
             arity = "1..*",
             paramLabel = "COMMAND",
-            converter = Arguments.InLocale.class,
+            converter = Arguments.LocaleEncodedText.class,
             description = "The command and its arguments. They are not interpreted by a shell.")
     private List<String> command = List.of();
 
@@ -138,7 +138,7 @@ final class RunCommand implements Callable<Integer> {
         validateOptions(commandLine.getParseResult().originalArgs());
         RunListener report = new RunReport(name, isJson, isQuiet, commandLine.getErr());
         try (JobControl control = JobControl.open()) {
-            // Unless the arguments reach the command byte for byte, they must be valid text.
+            // If the arguments cannot be passed on as raw bytes, they must be valid text.
             if (!control.keepsArguments()) {
                 command.forEach(RunCommand::requireDecoded);
             }

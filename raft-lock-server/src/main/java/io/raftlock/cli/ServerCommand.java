@@ -98,7 +98,7 @@ final class ServerCommand implements Callable<Integer> {
         Consumer<String> report = text -> commandLine.getErr().println("raft-lock: " + text);
         ConfigLoader loader = ConfigLoader.of(config);
         loader.misspelt(System.getenv().keySet()).forEach(report);
-        // These are unquoted values that YAML would parse as an alias, anchor or tag.
+        // Reject unquoted values that YAML would parse as an alias, anchor or tag.
         if (!loader.misreadValues().isEmpty()) {
             loader.misreadValues().forEach(report);
             return ExitCode.CANNOT_START;

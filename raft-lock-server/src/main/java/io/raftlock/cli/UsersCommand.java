@@ -37,7 +37,7 @@ import java.util.Objects;
 final class UsersCommand {
     private static final int SECRET_BYTES = 32;
     private static final String NAME_DESCRIPTION =
-            "Name of the user; \"anyone\" stands for clients without" + " credentials.";
+            "Name of the user; \"anyone\" stands for clients without credentials.";
     private static final String RIGHT_DESCRIPTION =
             "One of ${COMPLETION-CANDIDATES}. acquire, free and administer include inspect, and"
                     + " administer includes all.";

@@ -23,14 +23,14 @@ class RedundancyTest {
     @Test
     void allThatKeepUpCanSpareOne() {
         StatusReport report = report(up(1, 50), up(2, 50), up(3, 50));
-        assertThat(obstacle(report, report, 2)).isEmpty();
+        assertThat(whyUnsafe(report, report, 2)).isEmpty();
     }
 
     @Test
     void aNodeThatLagsHasNotCaughtUp() {
         StatusReport before = report(up(1, 50), up(2, 20), up(3, 50));
         StatusReport now = report(up(1, 60), up(2, 49), up(3, 60));
-        assertThat(obstacle(before, now, 2)).hasValue("n2 has applied 49 of 50 entries");
+        assertThat(whyUnsafe(before, now, 2)).hasValue("n2 has applied 49 of 50 entries");
     }
 
     @Test
@@ -46,20 +46,20 @@ class RedundancyTest {
                         old.info(),
                         Optional.of(new Response.Progress("", 0, List.of(), 50)));
         StatusReport report = report(up(1, 50), current, up(3, 50));
-        assertThat(obstacle(report, report, 2)).isEmpty();
+        assertThat(whyUnsafe(report, report, 2)).isEmpty();
     }
 
     @Test
     void whatCameSinceDoesNotCount() {
         StatusReport before = report(up(1, 50), up(2, 20), up(3, 50));
         StatusReport now = report(up(1, 60), up(2, 50), up(3, 55));
-        assertThat(obstacle(before, now, 2)).isEmpty();
+        assertThat(whyUnsafe(before, now, 2)).isEmpty();
     }
 
     @Test
     void withOneOfThreeDownNoOtherMayStop() {
         StatusReport report = report(up(1, 50), up(2, 50), down(3));
-        assertThat(obstacle(report, report, 2))
+        assertThat(whyUnsafe(report, report, 2))
                 .hasValue(
                         "the loss of one more node would cost the majority: n3 does not answer"
                                 + " (refused)");
@@ -68,24 +68,24 @@ class RedundancyTest {
     @Test
     void withOneOfFiveDownAnotherMayStop() {
         StatusReport four = report(up(1, 50), up(2, 50), down(3), up(4, 50), up(5, 50));
-        assertThat(obstacle(four, four, 2)).isEmpty();
+        assertThat(whyUnsafe(four, four, 2)).isEmpty();
         StatusReport three = report(up(1, 50), up(2, 50), down(3), down(4), up(5, 50));
-        assertThat(obstacle(three, three, 2)).isPresent();
+        assertThat(whyUnsafe(three, three, 2)).isPresent();
     }
 
     @Test
     void membersThatWereNotAskedMayBeDown() {
         List<String> members = IntStream.rangeClosed(1, 3).mapToObj(RedundancyTest::raft).toList();
         StatusReport report = report(up(1, 50, members), up(2, 50, members));
-        assertThat(obstacle(report, report, 2)).get().asString().contains("1 members were not");
+        assertThat(whyUnsafe(report, report, 2)).get().asString().contains("1 members were not");
     }
 
     @Test
     void theLogOfAStrangerDoesNotCount() {
         List<String> members = IntStream.rangeClosed(1, 3).mapToObj(RedundancyTest::raft).toList();
         StatusReport report = report(up(1, 50, members), up(2, 50), up(3, 50), up(4, 900));
-        assertThat(obstacle(report, report, 2)).isEmpty();
-        assertThat(obstacle(report, report, 4)).hasValue("n4 is not a member");
+        assertThat(whyUnsafe(report, report, 2)).isEmpty();
+        assertThat(whyUnsafe(report, report, 4)).hasValue("n4 is not a member");
     }
 
     @Test
@@ -95,8 +95,8 @@ class RedundancyTest {
             members.add(member(number, number == 3 ? MemberState.JOINING : MemberState.VOTER));
         }
         StatusReport report = report(upWith(1, members), upWith(2, members), upWith(3, members));
-        assertThat(obstacle(report, report, 3)).hasValue("n3 is JOINING");
-        assertThat(obstacle(report, report, 2))
+        assertThat(whyUnsafe(report, report, 3)).hasValue("n3 is JOINING");
+        assertThat(whyUnsafe(report, report, 2))
                 .hasValue("the loss of one more node would cost the majority: n3 is JOINING");
     }
 
@@ -119,22 +119,22 @@ class RedundancyTest {
     @Test
     void aClusterOfOneHasNoNextNode() {
         StatusReport report = report(up(1, 50));
-        assertThat(obstacle(report, report, 1)).isEmpty();
+        assertThat(whyUnsafe(report, report, 1)).isEmpty();
     }
 
     @Test
     void withoutALeaderNothingIsKnown() {
         StatusReport report = report(up(2, 50), up(3, 50), down(1));
-        assertThat(obstacle(report, report, 2)).hasValue("there is no leader");
+        assertThat(whyUnsafe(report, report, 2)).hasValue("there is no leader");
     }
 
-    private static Optional<String> obstacle(StatusReport before, StatusReport now, int node) {
+    private static Optional<String> whyUnsafe(StatusReport before, StatusReport now, int node) {
         NodeAnswer asked =
                 now.answers().stream()
                         .filter(answer -> answer.name().equals("n" + node))
                         .findFirst()
                         .orElseThrow();
-        return new Redundancy(before, now).obstacle(asked);
+        return new Redundancy(before, now).whyUnsafe(asked);
     }
 
     private static StatusReport report(NodeAnswer... answers) {

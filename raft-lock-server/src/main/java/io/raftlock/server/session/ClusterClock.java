@@ -27,9 +27,9 @@ public final class ClusterClock {
      */
     public void start(long term, long stampMillis, long nowNanos) {
         // The reading at which the clock stopped, if this node is resuming its own term.
-        long stoodMillis = term == lastTerm ? millis(nowNanos) : 0;
+        long stoppedMillis = term == lastTerm ? millis(nowNanos) : 0;
         lastTerm = term;
-        base = new Base(Math.max(stampMillis, stoodMillis), nowNanos, true);
+        base = new Base(Math.max(stampMillis, stoppedMillis), nowNanos, true);
     }
 
     /** Stops the clock until the next {@link #start}. */

@@ -117,7 +117,7 @@ final class LeaderTerm {
 
     void sessionStarted(SessionId session, long ttlMillis, long leaderNanos) {
         long ttlNanos = TimeUnit.MILLISECONDS.toNanos(ttlMillis);
-        watch(session, ttlNanos, leaderNanos, leaderNanos + ttlNanos);
+        startTimer(session, ttlNanos, leaderNanos, leaderNanos + ttlNanos);
     }
 
     /**
@@ -125,7 +125,7 @@ final class LeaderTerm {
      * predecessor received, so the session gets its full TTL or, if it has a checkpoint, the
      * remaining TTL plus the failover extension.
      */
-    void sessionTakenOver(SessionRecord session, long clockMillis, long leaderNanos) {
+    void takeOverSession(SessionRecord session, long clockMillis, long leaderNanos) {
         if (session.deadlineMillis() == 0) {
             sessionStarted(session.id(), session.ttlMillis(), leaderNanos);
             return;
@@ -136,7 +136,7 @@ final class LeaderTerm {
         long extensionNanos =
                 Math.min(MAX_FAILOVER_EXTENSION_NANOS, ttlNanos / FAILOVER_EXTENSION_DIVISOR);
         long grantedNanos = Math.min(ttlNanos, Math.max(0, remainingNanos) + extensionNanos);
-        watch(session.id(), ttlNanos, leaderNanos, leaderNanos + grantedNanos);
+        startTimer(session.id(), ttlNanos, leaderNanos, leaderNanos + grantedNanos);
     }
 
     /**
@@ -151,8 +151,7 @@ final class LeaderTerm {
         }
     }
 
-    /** Starts the session's {@link Timer}. */
-    private void watch(SessionId session, long ttlNanos, long sinceNanos, long minDeadlineNanos) {
+    private void startTimer(SessionId session, long ttlNanos, long sinceNanos, long minDeadlineNanos) {
         long checkpointNanos = sinceNanos + ttlNanos / CHECKPOINT_DIVISOR;
         timers.set(
                 new Timer(
@@ -216,10 +215,10 @@ final class LeaderTerm {
         roundDueNanos = nowNanos + ROUND_GAP_NANOS;
         isRoundInFlight = true;
         roundKeepAlives = keepAlives.takeAll();
-        log.confirmLeadership(confirmed -> tickThread.execute(() -> roundEnded(confirmed)));
+        log.confirmLeadership(confirmed -> tickThread.execute(() -> onRoundEnded(confirmed)));
     }
 
-    private void roundEnded(boolean confirmed) {
+    private void onRoundEnded(boolean confirmed) {
         if (hasEnded) {
             return;
         }
@@ -254,6 +253,7 @@ final class LeaderTerm {
         }
     }
 
+    /** Returns the log position of the session's last command, or empty if it is not open. */
     private Optional<Long> lastCommand(SessionId session) {
         return log.read(state -> state.lastCommand(session));
     }

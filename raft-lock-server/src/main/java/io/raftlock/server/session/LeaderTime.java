@@ -36,7 +36,7 @@ public final class LeaderTime {
      * @param pausedNanos how long the process was paused since the last tick
      * @param nextTickNanos the maximum time until the next tick
      */
-    void ticked(long nowNanos, long pausedNanos, long nextTickNanos) {
+    void recordTick(long nowNanos, long pausedNanos, long nextTickNanos) {
         long totalPausedNanos = lastTick.pausedNanos + pausedNanos;
         lastTick = new Tick(totalPausedNanos, nowNanos - totalPausedNanos + nextTickNanos);
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Confirms keep-alives, and expires sessions and time-limited holds, while this node is the leader.
- * Owned by the tick thread, to which other threads post. The current time is always passed as an
+ * Owned by the tick thread, to which other threads post tasks. The current time is always passed as an
  * argument.
  *
  * <p>A <i>pause</i> is a period in which this process did not run, as during a long garbage
@@ -41,7 +41,7 @@ public final class SessionTicker {
     /** How much of each pause counts as leader time while the process is starved. */
     private static final long STARVED_PAUSE_NANOS = 10 * TICK_NANOS;
 
-    /** The value of {@link #starvationNanos} from which the process counts as starved. */
+    /** The value of {@link #starvationNanos} at or above which the process counts as starved. */
     private static final long STARVATION_THRESHOLD_NANOS = 4 * STARVED_PAUSE_NANOS;
 
     private final LeaderLog log;
@@ -128,7 +128,7 @@ public final class SessionTicker {
         long leaderNanos = leaderTime.at(nowNanos);
         lastReviewNanos = leaderNanos;
         long clockMillis = clock.millis(nowNanos);
-        sessions.forEach(session -> newTerm.sessionTakenOver(session, clockMillis, leaderNanos));
+        sessions.forEach(session -> newTerm.takeOverSession(session, clockMillis, leaderNanos));
         if (term == lastTerm) {
             newTerm.resume(sessions);
         }
@@ -215,14 +215,14 @@ public final class SessionTicker {
     private void startTick(long nowNanos, long nextIntervalNanos) {
         long latenessNanos = nowNanos - lastTickNanos - intervalNanos;
         boolean isLate = latenessNanos > PAUSE_THRESHOLD_NANOS;
-        long missedNanos = Math.max(0, latenessNanos - countedPauseNanos());
+        long excludedNanos = Math.max(0, latenessNanos - countedPauseNanos());
         starvationNanos += isLate ? Math.min(latenessNanos, STARVED_PAUSE_NANOS) : -intervalNanos;
         starvationNanos = Math.max(0, Math.min(starvationNanos, 2 * STARVATION_THRESHOLD_NANOS));
         lastTickNanos = nowNanos;
         intervalNanos = nextIntervalNanos;
-        leaderTime.ticked(
+        leaderTime.recordTick(
                 nowNanos,
-                isLate ? missedNanos : 0,
+                isLate ? excludedNanos : 0,
                 nextIntervalNanos + PAUSE_THRESHOLD_NANOS + countedPauseNanos());
         if (isLate) {
             expirySuspendedUntilNanos =

@@ -71,6 +71,7 @@ final class TtlCheckpoints {
         return checkpointedSessions.contains(session) || uncertainSessions.contains(session);
     }
 
+    /** Whether another checkpoint can be proposed without exceeding {@link #MAX_IN_FLIGHT}. */
     boolean hasRoom() {
         return checkpointsInFlight < MAX_IN_FLIGHT;
     }

@@ -27,25 +27,25 @@ public enum Mutation {
             "session/LeaderTerm",
             "log.confirmLeadership(confirmed -> tickThread",
             "java.util.function.Consumer<Boolean> any = confirmed -> tickThread",
-            "roundEnded(confirmed)));",
-            "roundEnded(confirmed)); any.accept(true);"),
+            "onRoundEnded(confirmed)));",
+            "onRoundEnded(confirmed)); any.accept(true);"),
     AN_EXPIRY_IS_FORWARDED_TO_THE_NEXT_LEADER(
             "session/LeaderTerm",
             "log.propose(term,",
             "((io.raftlock.server.log.ReplicatedLog) log).propose("),
-    A_PAUSE_COUNTS_AS_SILENCE("session/SessionTicker", "isLate ? missedNanos : 0", "0"),
+    A_PAUSE_COUNTS_AS_SILENCE("session/SessionTicker", "isLate ? excludedNanos : 0", "0"),
 
     A_NEW_LEADER_SHORTENS_SESSIONS(
             "session/LeaderTerm",
-            "watch(session, ttlNanos, leaderNanos, leaderNanos + ttlNanos);",
-            "watch(session, ttlNanos, leaderNanos, leaderNanos + ttlNanos / 5);"),
+            "startTimer(session, ttlNanos, leaderNanos, leaderNanos + ttlNanos);",
+            "startTimer(session, ttlNanos, leaderNanos, leaderNanos + ttlNanos / 5);"),
     THE_CLUSTER_CLOCK_STARTS_AHEAD(
-            "session/ClusterClock", "Math.max(stampMillis, stoodMillis)", "stampMillis + 5_000"),
+            "session/ClusterClock", "Math.max(stampMillis, stoppedMillis)", "stampMillis + 5_000"),
 
     A_NEW_LEADER_GIVES_THE_SILENT_THEIR_WHOLE_TIME_AGAIN(
             "session/LeaderTerm", "if (session.deadlineMillis() == 0) {", "if (true) {"),
     LEASES_BEGIN_ANEW_WITH_EACH_LEADER(
-            "session/ClusterClock", "Math.max(stampMillis, stoodMillis)", "0"),
+            "session/ClusterClock", "Math.max(stampMillis, stoppedMillis)", "0"),
     LIFE_IS_CONFIRMED_BEFORE_THE_LOG_KNOWS(
             "session/LeaderTerm",
             "} else if (checkpoints.needsReset(session)) {",
