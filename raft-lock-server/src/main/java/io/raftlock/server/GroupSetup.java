@@ -43,7 +43,7 @@ public final class GroupSetup {
 
     /** Loads the node's TLS files, or returns null if TLS is not configured. */
     static @Nullable NodeTls tls(NodeConfig config) {
-        List<String> hosts = ownHosts(config.server());
+        List<String> hosts = certificateHosts(config.server());
         return config.server()
                 .tls()
                 .map(files -> new NodeTls(files, config.requiresExtendedKeyUsage(), hosts))
@@ -51,7 +51,7 @@ public final class GroupSetup {
     }
 
     /** Returns the hosts that the node's certificate must name. */
-    static List<String> ownHosts(ServerConfig config) {
+    static List<String> certificateHosts(ServerConfig config) {
         return List.of(config.self().raft().host(), config.self().client().host());
     }
 
@@ -73,7 +73,7 @@ public final class GroupSetup {
                         GroupSettings.Network.PLAIN.faults()),
                 new Tuning(
                         electionTimeoutMillis,
-                        electionTimeoutMillis / 2,
+                        /* electionDelayMillis= */ electionTimeoutMillis / 2,
                         (int) config.snapshot().interval().toSeconds(),
                         config.snapshot().margin(),
                         Tuning.DEFAULT.entriesInFlight(),

@@ -54,6 +54,7 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
                                 System::currentTimeMillis)
                         : null;
         observer = history == null ? HoldObserver.NONE : history.observer();
+        // Register the metric for entries that the history has dropped.
         metrics.countDroppedHistory(history == null ? () -> 0 : history::droppedEntries);
     }
 

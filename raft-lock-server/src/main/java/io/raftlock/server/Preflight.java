@@ -48,7 +48,7 @@ public final class Preflight {
     public static void checkForRestart(NodeConfig nodeConfig) throws NodeStartException {
         checkResources(nodeConfig, false);
         ServerConfig config = nodeConfig.server();
-        for (String host : GroupSetup.ownHosts(config)) {
+        for (String host : GroupSetup.certificateHosts(config)) {
             config.tls().ifPresent(tls -> NodeTls.checkHost(tls, host));
         }
         // Reading the membership file fails if the directory belongs to another node.

@@ -97,6 +97,7 @@ public final class RaftLockServer implements AutoCloseable {
                         listener::openConnections,
                         listener::acceptedConnections,
                         listener::refusedBusy);
+        // Register the metrics of the Raft group, its members, the memory limit and TLS.
         metrics.watch(group.metrics());
         metrics.watchMembers(config.cluster(), group::view, this::clusterHealth);
         metrics.showStateLimit(stateLimitBytes);
@@ -206,6 +207,7 @@ public final class RaftLockServer implements AutoCloseable {
         // the other members to bootstrap.
         listener.open(frontEnd);
         exposure.warn();
+        // Include the serving threads and the memory limit in the health checks.
         group.watchService(
                 Stream.concat(Stream.of(tickLoop), listener.threads().stream()).toList(),
                 stateLimitBytes);

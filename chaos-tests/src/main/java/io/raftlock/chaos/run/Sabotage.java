@@ -130,7 +130,7 @@ public final class Sabotage {
                                     new SourceChange(
                                             "net/SessionCalls",
                                             List.of(
-                                                    "if (sessions.isOpen(session, line)) {",
+                                                    "if (sessions.isOpen(session, presence)) {",
                                                     "if (true) {",
                                                     "request.session())) { keepAlives.ask(request.session(), reply(",
                                                     "request.session())) { (reply(",

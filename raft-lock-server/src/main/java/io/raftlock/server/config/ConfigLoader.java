@@ -131,9 +131,7 @@ public final class ConfigLoader {
         return yaml == null ? List.of() : yaml.misreadValues();
     }
 
-    /**
-     * Returns a warning for each of the named environment variables that looks like a misspelt key.
-     */
+    /** Returns a warning for each environment variable name that looks like a misspelled key. */
     public List<String> misspelt(Set<String> names) {
         return variables.warnings(names);
     }

@@ -75,7 +75,7 @@ final class ConfigVariables {
         return List.copyOf(values.keySet());
     }
 
-    /** Returns the keys of the file and of the variables together. */
+    /** Returns the file's configuration with the variables applied on top. */
     RawConfig merged() {
         RawConfig mergedConfig = fileConfig.copy();
         values.forEach(

@@ -33,7 +33,7 @@ final class ConfigYaml {
     }
 
     /**
-     * Returns the keys of the file.
+     * Parses the file into keys and their raw values.
      *
      * @throws ConfigException if the file has no keys, has an unknown key, or is malformed
      */

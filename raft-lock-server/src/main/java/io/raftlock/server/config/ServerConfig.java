@@ -76,8 +76,8 @@ public record ServerConfig(
                             .formatted(clientAddress));
         }
         Set<HostPort> usedAddresses = new HashSet<>(List.of(raftAddress, clientAddress));
-        adminAddress.ifPresent(address -> requireOwnPort("admin-address", address, usedAddresses));
-        apiAddress.ifPresent(address -> requireOwnPort("api-address", address, usedAddresses));
+        adminAddress.ifPresent(address -> requireUnusedAddress("admin-address", address, usedAddresses));
+        apiAddress.ifPresent(address -> requireUnusedAddress("api-address", address, usedAddresses));
         dataDir = dataDir.toAbsolutePath().normalize();
     }
 
@@ -282,14 +282,14 @@ public record ServerConfig(
     }
 
     /** Checks that an additional listen address differs from those in this configuration. */
-    void requireOwnPort(String key, HostPort address) {
+    void requireUnusedAddress(String key, HostPort address) {
         Set<HostPort> usedAddresses = new HashSet<>(List.of(raftAddress, clientAddress));
         adminAddress.ifPresent(usedAddresses::add);
         apiAddress.ifPresent(usedAddresses::add);
-        requireOwnPort(key, address, usedAddresses);
+        requireUnusedAddress(key, address, usedAddresses);
     }
 
-    private static void requireOwnPort(String key, HostPort address, Set<HostPort> usedAddresses) {
+    private static void requireUnusedAddress(String key, HostPort address, Set<HostPort> usedAddresses) {
         if (!usedAddresses.add(address)) {
             throw new ConfigException(
                     key,

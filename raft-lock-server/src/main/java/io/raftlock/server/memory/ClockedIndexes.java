@@ -31,15 +31,18 @@ final class ClockedIndexes implements LongUnaryOperator {
         skipToClock();
     }
 
-    /** Makes the next entry's tokens higher than all that any cluster has issued until now. */
+    /**
+     * Advances the next index to match the wall clock, so that its tokens exceed those that any
+     * cluster has issued so far.
+     */
     void skipToClock() {
         minIndex = FirstState.indexAt(wallClock.get(), 0);
         nextDueNanos = nanoClock.getAsLong() + 2 * NANOS_PER_ENTRY;
     }
 
     /**
-     * Returns the index of the next entry, after waiting until a cluster that started now would
-     * issue only higher tokens than this entry can.
+     * Returns the index of the next entry. Waits until the clock has passed that index, so that any
+     * cluster started later issues higher tokens.
      */
     @Override
     public long applyAsLong(long lastIndex) {

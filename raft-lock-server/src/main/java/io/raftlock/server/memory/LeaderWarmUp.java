@@ -58,11 +58,11 @@ public final class LeaderWarmUp {
         try (InMemoryConnection connection = new InMemoryConnection()) {
             LeaderWarmUp warmUp = new LeaderWarmUp(connection);
             connection.open(warmUp.service.frontEnd());
-            warmUp.failOver();
+            warmUp.simulateFailover();
         }
     }
 
-    private void failOver() {
+    private void simulateFailover() {
         call(
                 new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION),
                 Response.Welcome.class);

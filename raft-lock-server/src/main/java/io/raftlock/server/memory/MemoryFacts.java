@@ -74,6 +74,6 @@ final class MemoryFacts implements NodeFacts, Administration {
     public void handle(Request request, Consumer<Response> answer) {
         answer.accept(
                 new Response.Refused(
-                        ErrorCode.DENIED, "a node in memory has nothing for operators"));
+                        ErrorCode.DENIED, "an in-memory node does not support administrative requests"));
     }
 }

@@ -49,7 +49,7 @@ public final class MemoryNode implements AutoCloseable {
     private final MemoryLog log;
 
     /**
-     * Starts a node on a free port of the loopback interface. It serves clients when this returns.
+     * Starts a node on a free port of the loopback interface. The node is ready on return.
      *
      * @throws IOException if no port is free
      */

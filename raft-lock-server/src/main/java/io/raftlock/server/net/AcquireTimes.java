@@ -26,12 +26,12 @@ final class AcquireTimes {
         this.clock = clock;
     }
 
-    void reportTo(LongConsumer observer) {
+    void setLatencyObserver(LongConsumer observer) {
         latencyObserver = observer;
     }
 
     /** Reports the latency of an immediate grant, or records the arrival of a queued acquire. */
-    void answered(Request.Acquire acquire, Outcome outcome, long arrivalNanos) {
+    void recordOutcome(Request.Acquire acquire, Outcome outcome, long arrivalNanos) {
         if (outcome instanceof Outcome.Granted) {
             latencyObserver.accept(clock.nanos() - arrivalNanos);
         } else if (outcome instanceof Outcome.Queued) {

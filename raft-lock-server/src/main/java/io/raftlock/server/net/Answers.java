@@ -187,6 +187,7 @@ final class Answers {
         return new Response.User(user.name(), !user.secretHash().isEmpty(), user.rights());
     }
 
+    /** Converts the outcome of the request with the given number to a response. */
     private Response response(long number, Outcome outcome) {
         return switch (outcome.kind()) {
             case SESSION_OPENED -> {

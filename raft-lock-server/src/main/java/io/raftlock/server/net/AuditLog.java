@@ -40,6 +40,7 @@ final class AuditLog {
         LOG.info("{} from {}: {}", OneLine.of(actor), caller.address(), OneLine.of(action));
     }
 
+    /** Logs a denied request, subject to the rate limit of {@link #MAX_LINES}. */
     void denied(Caller caller, String reason) {
         int count = countDenial(caller.name(), System.nanoTime());
         if (count <= MAX_LINES) {

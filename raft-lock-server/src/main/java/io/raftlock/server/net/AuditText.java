@@ -62,9 +62,10 @@ final class AuditText {
                         + " \""
                         + quota.name()
                         + "\"";
-        return quota.most() == Quota.UNLIMITED
+        long limit = quota.most();
+        return limit == Quota.UNLIMITED
                 ? "removed " + description
-                : "set " + description + " to " + quota.most();
+                : "set " + description + " to " + limit;
     }
 
     static String of(UserChange change) {

@@ -239,7 +239,7 @@ public final class ClientConnection {
             if (router.isAuthenticated(caller)) {
                 onIdentified.run();
             }
-            Response refusal = router.objectionTo(caller);
+            Response refusal = router.refusalIfBadCredentials(caller);
             send(frame.callId(), refusal == null ? router.welcome(version) : refusal);
             if (refusal != null) {
                 schedule(this::close, CLOSE_DELAY_MILLIS);

@@ -119,7 +119,7 @@ public final class ClientListener implements AutoCloseable {
         }
     }
 
-    /** Returns the threads that read the requests of clients. */
+    /** Returns the event loops that read client requests. */
     public List<Executor> threads() {
         List<Executor> threads = new ArrayList<>();
         loops.forEach(threads::add);

@@ -90,6 +90,7 @@ final class ClientQuotas {
         addConnection(connection, name);
     }
 
+    /** Returns an error message if counting the connection would exceed the quota, or null. */
     private @Nullable String connectionQuotaError(ClientConnection connection, String name) {
         Client client = byName.get(name);
         return client == clientOf(connection)

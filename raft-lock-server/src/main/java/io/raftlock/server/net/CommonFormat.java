@@ -50,12 +50,12 @@ final class CommonFormat {
     }
 
     /** Returns why the command cannot be proposed, or null if it can. */
-    Response.@Nullable Refused objectionTo(Command command) {
-        return objectionTo(command.requiredFormat());
+    Response.@Nullable Refused refusalIfUnsupported(Command command) {
+        return refusalIfUnsupported(command.requiredFormat());
     }
 
     /** Returns why the given format cannot be used, or null if it can. */
-    Response.@Nullable Refused objectionTo(int format) {
+    Response.@Nullable Refused refusalIfUnsupported(int format) {
         if (supports(format)) {
             return null;
         }

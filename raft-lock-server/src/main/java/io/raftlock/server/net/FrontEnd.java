@@ -124,18 +124,18 @@ public final class FrontEnd {
      * the log starts.
      */
     public void measureAcquires(LongConsumer nanosObserver) {
-        router.locks().times().reportTo(nanosObserver);
+        router.locks().times().setLatencyObserver(nanosObserver);
     }
 
     /** Sets the observer of the time that each listing spends reading the state. */
     public void measureLists(LongConsumer nanosObserver) {
-        router.inspections().reportTo(nanosObserver);
+        router.inspections().setListReadObserver(nanosObserver);
     }
 
     /** Sets the handler for history requests. Must be called before clients are served. */
     public void serveHistory(HistorySource history) {
-        router.inspections().serveHistory(history);
-        router.keys().reportTo(history::failedUnlogged);
+        router.inspections().setHistorySource(history);
+        router.keys().setFailedTryObserver(history::failedUnlogged);
     }
 
     /** Writes the frames queued since the last call. */

@@ -48,7 +48,7 @@ final class Inspections {
         this.acquireTimes = acquireTimes;
     }
 
-    void reportTo(LongConsumer observer) {
+    void setListReadObserver(LongConsumer observer) {
         listReadObserver = observer;
     }
 
@@ -69,7 +69,7 @@ final class Inspections {
                 });
     }
 
-    void serveHistory(HistorySource source) {
+    void setHistorySource(HistorySource source) {
         history = source;
     }
 

@@ -42,7 +42,7 @@ final class KeyRequests {
     }
 
     /** Sets the observer of failed non-blocking acquires that leave no log entry. */
-    void reportTo(Consumer<LockName> observer) {
+    void setFailedTryObserver(Consumer<LockName> observer) {
         failedTryObserver = observer;
     }
 
@@ -94,7 +94,7 @@ final class KeyRequests {
     void readVersions(ClientConnection from, long callId, Request.ReadVersions request) {
         // Clients read key versions to prepare a transaction. If the log format cannot express that
         // transaction, refuse now, before the client relies on it.
-        Response refusal = format.objectionTo(Snapshot.NESTING_FORMAT);
+        Response refusal = format.refusalIfUnsupported(Snapshot.NESTING_FORMAT);
         if (refusal != null) {
             from.send(callId, refusal);
         } else if (!reads.submit(

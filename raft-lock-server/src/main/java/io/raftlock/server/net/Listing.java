@@ -49,7 +49,8 @@ record Listing(
         if (startAfter < 0) {
             return staleCursor();
         }
-        Page<LockSummary> page = Page.ofLocks(request.most());
+        int limit = request.most();
+        Page<LockSummary> page = Page.ofLocks(limit);
         OptionalLong next =
                 LockScan.read(startAfter, this::visit)
                         .offer(visibleWithPrefix(request.prefix()), page::add);
@@ -75,7 +76,8 @@ record Listing(
 
     /** Returns a page of stored entries: latches, resized semaphores and reservations. */
     Response stored(Request.ListStored request) {
-        StoredScan scan = new StoredScan(request.most());
+        int limit = request.most();
+        StoredScan scan = new StoredScan(limit);
         String cursor =
                 scan.run(
                         user,
@@ -102,7 +104,8 @@ record Listing(
         boolean mayInspectAll = user.may(Right.Action.INSPECT, "");
         Predicate<SessionSummary> isHidden =
                 session -> !mayInspectAll && !session.user().equals(user.name());
-        Page<SessionSummary> page = Page.ofSessions(request.most());
+        int limit = request.most();
+        Page<SessionSummary> page = Page.ofSessions(limit);
         Predicate<SessionSummary> addToPage = isHidden.or(page::add);
         OptionalLong next =
                 read(inventory -> inventory.sessions(startAfter, silentMillis, addToPage));

@@ -92,6 +92,7 @@ final class LockRequests {
                             quotas.setTable(state.quotas().table());
                             memory.observe(state);
                             deferredTries.resumeReleased(state);
+                            // Ignore the longest TTL seen so far, which is not a setting.
                             areKeyLimitsSet =
                                     state.keyLimits()
                                             .withLongest(0)
@@ -111,7 +112,7 @@ final class LockRequests {
     /** Handles a request from a connection that is attached to the request's session. */
     void handle(ClientConnection from, long callId, Request.Numbered request) {
         Command.Numbered command = withoutUnsupportedOptions(from, Command.of(request));
-        Response.Refused refusal = format.objectionTo(command);
+        Response.Refused refusal = format.refusalIfUnsupported(command);
         if (refusal != null && refusal.code() == ErrorCode.BUSY) {
             from.send(callId, refusal);
         } else if (refusal != null) {
@@ -198,7 +199,7 @@ final class LockRequests {
                 command,
                 isTry ? acquire.lock().names() : List.of(),
                 outcome -> {
-                    times.answered(acquire, outcome, arrivalNanos);
+                    times.recordOutcome(acquire, outcome, arrivalNanos);
                     if (isOverHttp) {
                         uncollectedAcquires.applied(from, acquire);
                     }
@@ -212,9 +213,9 @@ final class LockRequests {
             Command.Numbered command,
             List<LockName> keysToAcquire) {
         if (!areKeyLimitsSet) {
-            // The key limits lengthen the restore grace period, so they are set only on first use,
-            // and the client retries. A cluster that never serves a Redis key keeps the short
-            // period.
+            // The key limits lengthen the restore grace period, so they are set only on first use:
+            // a cluster that never serves a Redis key keeps the short period. Propose them now, and
+            // respond with BUSY so that the client retries.
             int currentFormat = log.read(LockStateMachine::format);
             log.offer(new Command.SetKeyLimits(keyLimits.inFormat(currentFormat)), verdict -> {});
             from.send(callId, Answers.refused(ErrorCode.BUSY));

@@ -40,7 +40,7 @@ final class Permissions {
      * Returns a refusal if a new connection's credentials are invalid, or null. Only the leader
      * refuses, because a follower may not know of a new user yet.
      */
-    Response.@Nullable Refused objectionTo(Caller caller) {
+    Response.@Nullable Refused refusalIfBadCredentials(Caller caller) {
         return caller.hasSecret() && log.isLeading() && user(caller) == null
                 ? denied(caller, caller.authenticationFailure())
                 : null;

@@ -125,8 +125,8 @@ public final class RequestRouter {
     }
 
     /** Returns a refusal if the caller's credentials are known to be invalid, or null otherwise. */
-    Response.@Nullable Refused objectionTo(Caller caller) {
-        return permissions.objectionTo(caller);
+    Response.@Nullable Refused refusalIfBadCredentials(Caller caller) {
+        return permissions.refusalIfBadCredentials(caller);
     }
 
     /** Announces the leader, which may be this node, to all clients. */

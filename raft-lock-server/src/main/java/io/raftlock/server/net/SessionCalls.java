@@ -54,9 +54,9 @@ final class SessionCalls {
     }
 
     void openSession(ClientConnection from, long callId, Request.OpenSession request) {
-        Optional<String> objection = facts.objectionToTtl(request.ttlMillis());
-        if (objection.isPresent()) {
-            from.send(callId, new Response.Refused(ErrorCode.INVALID_TTL, objection.get()));
+        Optional<String> ttlError = facts.objectionToTtl(request.ttlMillis());
+        if (ttlError.isPresent()) {
+            from.send(callId, new Response.Refused(ErrorCode.INVALID_TTL, ttlError.get()));
             return;
         }
         long restoreGraceMillis =
@@ -139,9 +139,9 @@ final class SessionCalls {
      * not renew the session.
      */
     private boolean attach(ClientConnection from, SessionId session) {
-        SessionPresence line = sessions.attach(session, from);
-        from.attachTo(session, line);
-        if (sessions.isOpen(session, line)) {
+        SessionPresence presence = sessions.attach(session, from);
+        from.attachTo(session, presence);
+        if (sessions.isOpen(session, presence)) {
             return true;
         }
         from.detach();

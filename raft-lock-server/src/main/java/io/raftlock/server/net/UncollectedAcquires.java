@@ -91,7 +91,8 @@ final class UncollectedAcquires {
 
     private synchronized int watchInheritedAcquires(long term, LockStateMachine state) {
         if (term != this.term) {
-            // A cancel of an earlier term has been applied by now, or never will be.
+            // The old watches are no longer needed: any cancel proposed in an earlier term has been
+            // applied by now, or never will be.
             watches.removeIf(any -> true);
         }
         this.term = term;
@@ -329,6 +330,10 @@ final class UncollectedAcquires {
         return null;
     }
 
+    /**
+     * Builds a cancel with a request number inside the retry window, for an acquire whose spare
+     * number is too old to use.
+     */
     private static Request.CancelAcquire cancelWithNewNumber(
             SessionRequests requests, AcquireId key) {
         long id = HttpNumbers.id(requests.answeredUpTo(key.session())) + HttpNumbers.WINDOW;

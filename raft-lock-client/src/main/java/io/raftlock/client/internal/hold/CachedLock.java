@@ -41,7 +41,7 @@ public final class CachedLock {
     private @Nullable Long recalledNanos;
 
     /** The number of uses that have begun since the first {@linkplain #recall recall}. */
-    private int turnsSinceRecall;
+    private int usesSinceRecall;
 
     /** How long the lock stays cached after the current use. */
     private long cacheNanos;
@@ -113,7 +113,7 @@ public final class CachedLock {
     public synchronized boolean mayHandOffTo(AcquireSpec spec, long nowNanos) {
         return isIdleAndCompatible(spec)
                 && (recalledNanos == null
-                        || spec.handOff().allows(turnsSinceRecall, nowNanos - recalledNanos));
+                        || spec.handOff().allows(usesSinceRecall, nowNanos - recalledNanos));
     }
 
     /**
@@ -132,7 +132,7 @@ public final class CachedLock {
                 return null;
             }
             hold = beginUse(spec, tokens.take());
-            turnsSinceRecall += recalledNanos == null ? 0 : 1;
+            usesSinceRecall += recalledNanos == null ? 0 : 1;
             needsTokens = tokens.startRenewal();
         }
         if (needsTokens) {
@@ -172,7 +172,7 @@ public final class CachedLock {
         return currentUse != null || hasLocalWaiters;
     }
 
-    /** Sets whether callers wait for the lock in this client. Loop thread. */
+    /** Sets whether callers in this client are queued for the lock. Loop thread. */
     public synchronized void setAwaited(boolean awaited) {
         hasLocalWaiters = awaited;
     }

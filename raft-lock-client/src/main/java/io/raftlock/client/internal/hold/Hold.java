@@ -38,7 +38,7 @@ public final class Hold {
     private static final State.Held UNLIMITED = new State.Held(null, LossReason.MAX_HOLD_REACHED);
     private static final State.Ended RELEASED = new State.Ended(null);
 
-    // Preallocated, so that a deadline can be noticed on a full heap.
+    // Preallocated, so that a hold can expire even when the heap is exhausted.
     private static final State.Ended TIMED_OUT = new State.Ended(LossReason.MAX_HOLD_REACHED);
     private static final State.Ended FORCE_RELEASED = new State.Ended(LossReason.FORCED);
 
@@ -67,7 +67,7 @@ public final class Hold {
      */
     private volatile @Nullable Long forcedEndNanos;
 
-    private volatile Runnable whenRevoked = () -> {};
+    private volatile Runnable revocationWatcher = () -> {};
 
     // Set before the hold is handed to its owner.
     private ClientMetrics metrics = ClientMetrics.NONE;
@@ -372,7 +372,7 @@ public final class Hold {
      * on the loop, ahead of all callbacks, and must not block.
      */
     public void whenRevoked(Runnable watcher) {
-        whenRevoked = watcher;
+        revocationWatcher = watcher;
         if (forcedEndNanos != null || !isHeld()) {
             watcher.run();
         }
@@ -385,7 +385,7 @@ public final class Hold {
         }
         boolean isFirst = forcedEndNanos == null;
         forcedEndNanos = endNanos;
-        whenRevoked.run();
+        revocationWatcher.run();
         if (setDeadline(deadlineNanos()) && isFirst) {
             LOG.warn(
                     "an operator is force-releasing the lock \"{}\"{}; release it within {} ms, or"
@@ -416,7 +416,7 @@ public final class Hold {
         deadlineTimer.cancel();
         LossReason firstReason = end(new State.Ended(reason)).lost;
         if (firstReason != null) {
-            whenRevoked.run();
+            revocationWatcher.run();
             reportLoss(firstReason, callbacks);
         }
     }
