@@ -23,7 +23,7 @@ import java.util.Map;
 
 /**
  * One execution path through a command or script: what it assumes about the keys, and what it would
- * change. Methods named in the past tense describe the keys before any change. If the assumptions
+ * change. Methods named in the past tense, such as {@link #existed}, test a key as it was before any change. If the assumptions
  * so far do not decide a test, this branch assumes that the test passes, and another branch
  * explores the opposite result.
  *
@@ -70,7 +70,7 @@ final class Branch {
 
     /** Returns the index of the key that a command argument names. */
     int key(String word) {
-        // Decoding costs as much as many steps of a script, so it is done once per word.
+        // Cached, because decoding a key is far more expensive than an evaluation step.
         return keysByWord.computeIfAbsent(word, unknown -> key(context.names().of(word)));
     }
 

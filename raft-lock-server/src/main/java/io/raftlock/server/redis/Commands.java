@@ -98,8 +98,8 @@ final class Commands {
     }
 
     /** Records that a command was too large to read, which aborts an open transaction. */
-    void markUnreadable() {
-        multi.markUnreadable();
+    void recordOversizedCommand() {
+        multi.recordOversizedCommand();
     }
 
     boolean hasQuit() {
@@ -239,14 +239,14 @@ final class Commands {
                         }));
     }
 
-    private Task acquire(QueuedAcquire next) {
+    private Task acquire(QueuedAcquire acquire) {
         return Task.exclusive(
                 () -> {
-                    latestAcquire = next;
+                    latestAcquire = acquire;
                     if (isInputClosed) {
-                        next.abandon();
+                        acquire.abandon();
                     }
-                    return next.run(caller, this::markAuthenticated);
+                    return acquire.run(caller, this::markAuthenticated);
                 });
     }
 

@@ -182,7 +182,7 @@ final class KeyCalls {
     }
 
     private List<Integer> keysOfPairs() {
-        // The maximum of 0 refuses a command whose last key has no value.
+        // An even word count means that the last key has no value. A maximum of 0 rejects that.
         requireCount(3, arguments.size() % 2 == 1 ? Integer.MAX_VALUE : 0);
         List<Integer> keys = new ArrayList<>();
         for (int index = 1; index < arguments.size(); index += 2) {

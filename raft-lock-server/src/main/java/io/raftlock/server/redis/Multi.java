@@ -89,14 +89,14 @@ final class Multi {
     }
 
     /** Records that a command was too large to read, which aborts an open transaction. */
-    void markUnreadable() {
+    void recordOversizedCommand() {
         hasRefusedCommand |= isOpen();
     }
 
     /** Answers a command between MULTI and EXEC. */
     Reply queue(String command, List<String> words) {
         if (queuedCommands == null) {
-            throw new IllegalStateException("invariant broken: commands are queued after MULTI");
+            throw new IllegalStateException("invariant broken: command queued outside MULTI");
         }
         if (command.equals("MULTI")) {
             throw new Refusal("ERR MULTI calls can not be nested");

@@ -161,6 +161,6 @@ final class Plan {
                 return outcome.replyBuilder().apply(result);
             }
         }
-        throw new IllegalStateException("invariant broken: the branches cover all results");
+        throw new IllegalStateException("invariant broken: no branch matches the result");
     }
 }

@@ -97,7 +97,7 @@ final class QueuedAcquire {
         return upstream.ask(
                         Upstream.Kind.SESSION_SCOPED,
                         (session, number, answeredUpTo) ->
-                                acquire(upstream, session, number, answeredUpTo))
+                                prepareAcquire(upstream, session, number, answeredUpTo))
                 .thenCompose(
                         answer ->
                                 answer instanceof Response.Granted
@@ -118,9 +118,9 @@ final class QueuedAcquire {
                         });
     }
 
-    private Request.Numbered acquire(
+    private Request.Numbered prepareAcquire(
             Upstream upstream, SessionId session, long number, long answeredUpTo) {
-        upstream.watch(number, waitResult);
+        upstream.registerWait(number, waitResult);
         // The request number doubles as the owner id, so each wait has a distinct owner.
         sentAcquire =
                 new Request.Acquire(

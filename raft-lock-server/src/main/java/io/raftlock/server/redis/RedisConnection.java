@@ -124,7 +124,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             return;
         }
         if (backlogError instanceof Reply.Failure full && full.line().startsWith(Refusal.POLICY)) {
-            metrics.refusedByPolicy(commands.host(), new Refusal(full.line()));
+            metrics.recordPolicyRefusal(commands.host(), new Refusal(full.line()));
         }
         if (isReadingMulti || Multi.changesContext(name)) {
             // If only this command were refused, later ones would run without a WATCH, as a partial
@@ -286,7 +286,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
 
     private Task parse(Slot slot) {
         if (slot.command == null || slot.command.words().isEmpty()) {
-            commands.markUnreadable();
+            commands.recordOversizedCommand();
             return Task.failed(Refusal.byPolicy(TOO_LARGE));
         }
         try {
@@ -325,7 +325,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             unstartedSlots.forEach(waiting -> waiting.earlierRefusal = refusal);
         }
         if (cause instanceof Refusal refusal && refusal.isByPolicy()) {
-            metrics.refusedByPolicy(commands.host(), refusal);
+            metrics.recordPolicyRefusal(commands.host(), refusal);
         }
         if (slot.reply == null && !(cause instanceof HangUp)) {
             metrics.unknown.incrementAndGet();

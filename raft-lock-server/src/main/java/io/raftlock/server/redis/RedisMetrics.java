@@ -27,7 +27,7 @@ final class RedisMetrics implements MeterBinder {
     final AtomicLong unknown = new AtomicLong();
 
     private final AtomicLong refusedScripts = new AtomicLong();
-    private final AtomicLong refusedByPolicy = new AtomicLong();
+    private final AtomicLong policyRefusals = new AtomicLong();
     private final IntSupplier connections;
 
     /** The prefixes of the reasons that were logged in this interval. */
@@ -44,8 +44,8 @@ final class RedisMetrics implements MeterBinder {
      * logged because libraries often swallow the error, and silently skip a job or leave a lock
      * held until it expires. Each kind of reason is logged once a minute.
      */
-    void refusedByPolicy(String host, Refusal refusal) {
-        refusedByPolicy.incrementAndGet();
+    void recordPolicyRefusal(String host, Refusal refusal) {
+        policyRefusals.incrementAndGet();
         if (refusal instanceof UnsupportedScript) {
             refusedScripts.incrementAndGet();
         }
@@ -55,10 +55,11 @@ final class RedisMetrics implements MeterBinder {
             loggedReasons.clear();
         }
         String reason = String.valueOf(refusal.getMessage()).substring(Refusal.POLICY.length());
+        // Compare reasons only up to their first digit, so that varying numbers count as one kind.
         if (loggedReasons.size() < MAX_WARNINGS_PER_INTERVAL
                 && loggedReasons.add(Words.excerpt(reason).replaceAll("[0-9].*", ""))) {
             LOG.warn(
-                    "Redis port: refused a {} of {}: {}",
+                    "Redis port: refused a {} from {}: {}",
                     refusal instanceof UnsupportedScript ? "script" : "command",
                     host,
                     OneLine.of(reason));
@@ -68,13 +69,13 @@ final class RedisMetrics implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("raftlock.redis.connections", connections::getAsInt)
-                .description("Connections of the Redis port")
+                .description("Open connections to the Redis port")
                 .register(registry);
         bind(registry, "done", done);
         bind(registry, "refused", refused);
         bind(registry, "unknown", unknown);
-        FunctionCounter.builder("raftlock.redis.policy.refusals", refusedByPolicy, AtomicLong::get)
-                .description("Commands that the Redis port refused, and Redis would have accepted")
+        FunctionCounter.builder("raftlock.redis.policy.refusals", policyRefusals, AtomicLong::get)
+                .description("Commands that the Redis port refused but Redis would have accepted")
                 .register(registry);
         FunctionCounter.builder("raftlock.redis.scripts.refused", refusedScripts, AtomicLong::get)
                 .description("Scripts that the Redis port did not understand")
@@ -83,7 +84,7 @@ final class RedisMetrics implements MeterBinder {
 
     private static void bind(MeterRegistry registry, String outcome, AtomicLong count) {
         FunctionCounter.builder("raftlock.redis.commands", count, AtomicLong::get)
-                .description("Commands of the Redis port")
+                .description("Commands handled by the Redis port, by outcome")
                 .tag("outcome", outcome)
                 .register(registry);
     }

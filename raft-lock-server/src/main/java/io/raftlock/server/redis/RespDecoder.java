@@ -72,7 +72,7 @@ final class RespDecoder extends ByteToMessageDecoder {
             return;
         }
         List<String> inlineWords = List.of(line.strip().split("[ \t]+", -1));
-        // A web page can make a browser post commands to any port.
+        // Reject HTTP, or a web page could make a browser send commands in a POST body.
         if (line.contains(" HTTP/1.")) {
             throw protocolError("this is the Redis port, and the request is HTTP");
         }

@@ -53,13 +53,13 @@ final class Upstream implements LeaderSession.Owner {
         Request request(SessionId session, long number, long answeredUpTo);
     }
 
-    /** How a request is handled if the session ends or no response arrives. */
+    /** The kind of request, which decides what happens if the session ends or no response arrives. */
     enum Kind {
         /** Changes nothing, so it can always be reported as refused. */
         READ,
         /** Is retried in the next session, unless it may have taken effect. */
         WRITE,
-        /** Has an effect that ends with the session. */
+        /** Has an effect that ends with the session, so it is not retried in the next one. */
         SESSION_SCOPED,
         /** Has no waiting caller, so it is retried for as long as the session lives. */
         CLEAN_UP
@@ -163,8 +163,8 @@ final class Upstream implements LeaderSession.Owner {
         return call.result;
     }
 
-    /** Completes the future when the acquire with the given request number leaves the queue. */
-    void watch(long number, CompletableFuture<Boolean> isGranted) {
+    /** Registers a future to complete when the acquire with this number leaves the queue. */
+    void registerWait(long number, CompletableFuture<Boolean> isGranted) {
         if (!isGranted.isDone() && waits.putIfAbsent(number, isGranted) == null) {
             CompletableFuture<Boolean> unused =
                     isGranted.whenComplete((granted, failure) -> waits.remove(number));
@@ -310,7 +310,7 @@ final class Upstream implements LeaderSession.Owner {
             return;
         }
         if (answer instanceof Response.Refused refused) {
-            refused(call, refused);
+            onCallRefused(call, refused);
         } else if (answer instanceof Response.NotLeader || answer instanceof Response.Unknown) {
             call.mayHaveTakenEffect |= answer instanceof Response.Unknown;
             retry(call, NO_LEADER);
@@ -326,7 +326,7 @@ final class Upstream implements LeaderSession.Owner {
         call.nextAttemptNanos = nowNanos + backoffNanos(nowNanos - call.beganNanos);
     }
 
-    private void refused(Call call, Response.Refused refused) {
+    private void onCallRefused(Call call, Response.Refused refused) {
         if (refused.code() == ErrorCode.BUSY) {
             retry(call, refused.message());
         } else if (refused.code() == ErrorCode.SESSION_EXPIRED) {

@@ -92,7 +92,7 @@ public final class FileDescriptors {
         this.counter = counter;
     }
 
-    /** Whether connections were refused within the last minute. */
+    /** Whether a warning about refused connections was logged within the last minute. */
     public boolean isRefusing() {
         return System.nanoTime() - lastWarningNanos < WARNING_INTERVAL_NANOS;
     }

@@ -66,7 +66,7 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
     }
 
     /**
-     * Makes the JVM forget resolved addresses after 1 s instead of 30 s, as a peer whose address
+     * Shortens the JVM's DNS cache lifetime from 30 s to 1 s, because a peer whose address
      * has changed cannot be reached until the old one expires. Must be called before the first name
      * is resolved.
      */

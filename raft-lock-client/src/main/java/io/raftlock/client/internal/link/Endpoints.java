@@ -16,8 +16,7 @@ import java.util.stream.Stream;
  * The nodes that a client knows: those configured, and those learned from other nodes. Owned by the
  * loop; any thread may read {@link #failures}.
  *
- * <p>A configured address that the cluster has not reported as a member's address is a
- * <i>front</i>: it may belong to a load balancer, or be a name with several addresses.
+ * <p>A <i>front</i> is a configured address that the cluster has not reported as a member's address. It may stand in front of several nodes, as a load balancer or a DNS name with several addresses does.
  */
 public final class Endpoints {
     private static final int MAX_LEARNED_NODES = ProtocolLimits.MAX_ADDRESSES;
@@ -71,7 +70,7 @@ public final class Endpoints {
         /** Whether different nodes have responded at this address. */
         private boolean leadsToSeveralNodes;
 
-        /** Why this front does not lead to the leader, although it answers. */
+        /** Why the leader was not reached through this front, although a node responded. */
         private volatile @Nullable String missedLeaderReason;
 
         Node(Address address) {
@@ -267,6 +266,7 @@ public final class Endpoints {
         return nodes.stream().filter(hasAddress(address)).findFirst().orElse(null);
     }
 
+    /** Records a failure. A node that keeps failing or seems unreachable is tried less often. */
     void failed(Address address, String reason, long nowNanos) {
         Node node = find(address);
         if (node != null) {

@@ -18,8 +18,7 @@ public final class IoThreads {
             new IoThreads(count(Runtime.getRuntime().availableProcessors()));
 
     /**
-     * One thread handles more calls than a cluster can serve; more threads are for clients of
-     * several clusters.
+     * The limit is low because one thread can saturate a cluster. More threads help only an application that uses several clusters.
      */
     private static final int MAX_THREADS = 4;
 

@@ -44,7 +44,7 @@ public final class LeaderLink {
     private static final long AVOID_FAILED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
-     * Two nodes that redirect to each other must not send a client back and forth without a pause.
+     * How many hints are followed without a pause. The limit prevents a busy loop between two nodes that redirect to each other.
      */
     private static final int MAX_HINTS_IN_A_ROW = 2;
 
@@ -61,7 +61,7 @@ public final class LeaderLink {
     private static final long STABLE_LEADER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** A refusal ends a connection that is older than this; see {@link #refused}. */
-    private static final long LONGEST_REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long MAX_REFUSED_CONNECTION_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -214,7 +214,7 @@ public final class LeaderLink {
     public void refused(String reason) {
         busy(reason);
         Attempt attempt = currentAttempt;
-        if (attempt != null && attempt.connection.isOlderThan(LONGEST_REFUSAL_NANOS)) {
+        if (attempt != null && attempt.connection.isOlderThan(MAX_REFUSED_CONNECTION_AGE_NANOS)) {
             leave(attempt, reason, null);
         } else {
             searchLog.recordFailure(loop.nanoTime());

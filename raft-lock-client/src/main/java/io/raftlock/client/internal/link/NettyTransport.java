@@ -122,7 +122,7 @@ public final class NettyTransport implements Transport {
         try {
             return InetAddress.getByAddress(ip);
         } catch (UnknownHostException notAnIp) {
-            throw new IllegalArgumentException("length of an IP address: " + ip.length, notAnIp);
+            throw new IllegalArgumentException("invalid IP address length: " + ip.length, notAnIp);
         }
     }
 

@@ -23,8 +23,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeConnection implements Transport.Listener {
     /**
-     * A node that is not connected within this time is <i>late</i>. The time suffices to resolve
-     * the name of a nearby node and to connect to it.
+     * The time allowed for connecting, which is enough to resolve and reach a nearby node. After that the node is reported as <i>late</i>, but the attempt continues.
      */
     private static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -168,11 +167,11 @@ final class NodeConnection implements Transport.Listener {
         }
         isHandshakeDone = true;
         handshakeDoneNanos = loop.nanoTime();
-        long distantSilenceNanos =
+        long latencyBasedTimeoutNanos =
                 Math.min(
                         LONGEST_SILENCE_NANOS,
                         SILENCE_ROUND_TRIPS * (handshakeDoneNanos - sentNanos));
-        silenceNanos = Math.max(silenceNanos, distantSilenceNanos);
+        silenceNanos = Math.max(silenceNanos, latencyBasedTimeoutNanos);
         owner.onHandshakeDone(welcome.nodeId());
     }
 
@@ -193,7 +192,7 @@ final class NodeConnection implements Transport.Listener {
         if (connection == null) {
             return;
         }
-        Request request = withSupportedHints(originalRequest);
+        Request request = withoutUnsupportedHints(originalRequest);
         long now = loop.nanoTime();
         if (!conversation.understands(request)) {
             loop.execute(() -> handler.answered(Conversation.TOO_OLD, now));
@@ -215,15 +214,16 @@ final class NodeConnection implements Transport.Listener {
                 new RequestFrame(
                         ProtocolLimits.DEFAULT_GROUP,
                         callId,
-                        withSupportedFields(request),
+                        withoutUnsupportedFields(request),
                         asksForMembers(request) ? membersVersion : RequestFrame.NOT_ASKED,
                         0));
     }
 
     /** Removes advisory information that the node is too old to understand. */
-    private Request withSupportedHints(Request request) {
+    private Request withoutUnsupportedHints(Request request) {
         if (request instanceof Request.GiveUpSession giveUp && !conversation.understands(request)) {
-            return giveUp.close();
+            Request.CloseSession plainClose = giveUp.close();
+            return plainClose;
         }
         return conversation.version() < FIRST_VERSION_WITH_NESTING
                         && request instanceof Request.AcquireWithExtras withExtras
@@ -235,7 +235,7 @@ final class NodeConnection implements Transport.Listener {
      * Removes the caching fields for a node that is too old for them. Such a node grants the lock
      * uncached.
      */
-    private Request withSupportedFields(Request request) {
+    private Request withoutUnsupportedFields(Request request) {
         if (conversation.version() < FIRST_VERSION_WITH_OPTIONAL_FIELDS
                 && request instanceof Request.Acquire acquire) {
             return new Request.Acquire(
@@ -352,7 +352,8 @@ final class NodeConnection implements Transport.Listener {
                 owner.onSlowResponses();
             }
         } else if (now - dueNanos > LATE_TIMER_NANOS) {
-            // Answers may be waiting in the socket: they are read before the next check.
+            // The timer fired late, so this process was probably paused. Allow time to read any
+            // responses that are waiting in the socket.
             scheduleSilenceCheck(LATE_TIMER_NANOS);
         } else {
             owner.failed("no longer answers");

@@ -89,7 +89,7 @@ final class Campaign implements Candidate, Runnable {
             LOG.debug("a candidate for \"{}\" has to campaign again", lock.name(), lost);
         } catch (RuntimeException failure) {
             if (!hasResigned()) {
-                LOG.warn("a candidate for \"{}\" campaigns again in 1 s", lock.name(), failure);
+                LOG.warn("the campaign for \"{}\" failed; retrying in 1 s", lock.name(), failure);
                 pause(RETRY_DELAY_NANOS);
             }
         }

@@ -151,9 +151,7 @@ final class ClusterLock implements DistributedLock {
     }
 
     /**
-     * Acquires the lock for an election candidate. The acquire is marked as {@linkplain
-     * AcquireSpec#patient patient}, which means that it may wait for as long as the application
-     * runs.
+     * Acquires the lock for an election candidate. Such an acquire {@linkplain AcquireSpec#patient may wait} for as long as the application runs.
      */
     HeldGrant acquireAsCandidate(AcquireOptions options) {
         return acquire(options, AcquireSpec::patient);
@@ -278,13 +276,13 @@ final class ClusterLock implements DistributedLock {
     }
 
     /**
-     * Makes a blocking attempt within a trace span. A patient attempt (that of an election
-     * candidate) is not traced, because it may never end.
+     * Makes a blocking attempt within a trace span. An election candidate's attempt is not traced, because it may never end.
      */
     private <X extends Exception> Optional<Hold> acquireTraced(AcquireSpec spec, Attempt<X> attempt)
             throws X {
         ClientTracing tracing = tracing();
-        if (tracing == ClientTracing.NONE || spec.options().isPatient) {
+        boolean mayWaitForever = spec.options().isPatient;
+        if (tracing == ClientTracing.NONE || mayWaitForever) {
             return attempt.acquire(spec);
         }
         ClientTracing.Span span = tracing.startWait(spec.lock());

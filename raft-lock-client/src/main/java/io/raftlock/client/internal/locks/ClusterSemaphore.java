@@ -98,6 +98,7 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
 
     private static int available(Response.LockDetails lock) {
         int listedPermits = lock.holders().stream().mapToInt(LockParty::permits).sum();
+        // The list of holders may be truncated. Each omitted holder has at least one permit.
         int unlistedHolders = lock.holderCount() - lock.holders().size();
         return Math.max(0, lock.limit() - listedPermits - unlistedHolders);
     }

@@ -67,7 +67,7 @@ public final class Locks {
     }
 
     /**
-     * Takes up a {@link DetachedHold}: claims the reserved lock for this client. Returns empty if
+     * Claims the lock that a {@link DetachedHold} reserves, for this client. Returns empty if
      * the reservation has expired or was already claimed.
      */
     public Optional<LockGrant> takeUp(LockName name, DetachedHold hold, AcquireOptions options) {

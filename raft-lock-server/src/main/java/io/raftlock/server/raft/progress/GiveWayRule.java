@@ -21,6 +21,8 @@ final class GiveWayRule {
     static final long TOLERATED_DELAY_MILLIS = 2_000;
 
     private static final int MAX_COUNTED_HANDOVERS = 4;
+
+    /** How many times shorter than this node's delay a successor's delay must be. */
     private static final int MIN_DELAY_RATIO = 4;
     private static final long MAX_REPORT_AGE_MILLIS = 1_500;
     private static final long RECOVERY_MILLIS = 3_000;

@@ -74,7 +74,7 @@ final class PendingWork {
     }
 
     /** Returns how long commits have been slow enough for requests to time out. */
-    long slowForMillis() {
+    long slowCommitPeriodMillis() {
         return slowCommits.slowPeriodMillis();
     }
 }

@@ -30,8 +30,7 @@ public final class ProgressWatch {
     static final long STALLED_MILLIS = 5_000;
 
     /**
-     * The most that a process pause adds to a delay, since the work may finish right after the
-     * pause.
+     * The limit on how far the watch's clock advances per check. It keeps a process pause from counting as a stall, since the work may finish right after the pause.
      */
     private static final long MAX_STEP_MILLIS = 500;
 
@@ -179,7 +178,7 @@ public final class ProgressWatch {
         Optional<String> stall = Optional.empty();
         if (delay.millis() >= STALLED_MILLIS) {
             stall = Optional.of("is stalled: " + delay.describe());
-        } else if (work.slowForMillis() >= STALLED_MILLIS) {
+        } else if (work.slowCommitPeriodMillis() >= STALLED_MILLIS) {
             stall =
                     Optional.of(
                             "is too slow for its clients: its disks or links need seconds for each entry");

@@ -68,7 +68,7 @@ class PendingWorkTest {
                                     .millis())
                     .isLessThan(syncMillis);
         }
-        assertThat(work.slowForMillis() >= ProgressWatch.STALLED_MILLIS).isEqualTo(isTooSlow);
+        assertThat(work.slowCommitPeriodMillis() >= ProgressWatch.STALLED_MILLIS).isEqualTo(isTooSlow);
     }
 
     @Test
