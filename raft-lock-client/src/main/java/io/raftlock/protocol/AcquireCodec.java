@@ -64,7 +64,7 @@ final class AcquireCodec {
         long owner = in.readLong();
         int flags = in.readUnsignedByte();
         if (flags > (QUEUE_FLAG | UNTIMED_FLAG)) {
-            throw new ProtocolException("unknown flags of an acquire: " + flags);
+            throw new ProtocolException("unknown acquire flags: " + flags);
         }
         long maxHoldMillis = in.readLong();
         String metadata = WireCodec.readText(in);
@@ -90,7 +90,7 @@ final class AcquireCodec {
                         takeUp.session(),
                         takeUp.number(),
                         takeUp.answeredUpTo(),
-                        false,
+                        /* queue= */ false,
                         takeUp.lock()));
     }
 

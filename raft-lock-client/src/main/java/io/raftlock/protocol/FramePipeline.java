@@ -47,7 +47,7 @@ public final class FramePipeline {
     private static void endFrame(ByteBuf out, int start) {
         int length = out.writerIndex() - start;
         if (length > ProtocolLimits.MAX_FRAME_BYTES) {
-            throw new IllegalArgumentException("frame of " + length + " bytes");
+            throw new IllegalArgumentException("frame too large: " + length + " bytes");
         }
         out.setInt(start - LENGTH_BYTES, length);
     }

@@ -69,8 +69,7 @@ public final class HistoryPages {
     }
 
     /**
-     * Returns the first page of a search, with the unrecorded ranges of a later page added. A node
-     * that served the first page may not have responded for the later one.
+     * Returns the first page of a search, with the unrecorded ranges of a later page added. The later page can have more gaps, if a node that helped to fill the first page has stopped responding.
      */
     public static Response.History withGapsOf(Response.History first, Response.History later) {
         List<HistoryGap> gaps = new ArrayList<>(first.gaps());

@@ -24,6 +24,7 @@ public record HistoryQuery(
         return isPrefix ? lock.startsWith(name) : lock.equals(name);
     }
 
+    /** Whether the query has no token, or one from {@code first} to {@code last} inclusive. */
     public boolean matchesTokens(long first, long last) {
         return token == 0 || (first <= token && token <= last);
     }

@@ -58,7 +58,7 @@ public record HoldRecord(
          */
         public static Id parse(String text) {
             if (!text.matches("[0-9]{1,19}-[0-9]{1,9}")) {
-                throw new IllegalArgumentException("not the id of a hold");
+                throw new IllegalArgumentException("invalid hold id");
             }
             int dash = text.indexOf('-');
             return new Id(

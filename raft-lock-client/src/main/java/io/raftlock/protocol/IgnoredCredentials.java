@@ -15,7 +15,7 @@ public final class IgnoredCredentials {
      */
     public static final Request QUESTION = new Request.DescribeCaller("");
 
-    /** The user that a cluster assigns to unauthenticated callers. */
+    /** The user name that a cluster assigns to unauthenticated callers. */
     private static final String ANYONE = "anyone";
 
     private static final String ADVICE =

@@ -24,7 +24,7 @@ public record KeyResult(long trueTests, boolean hasTaken, List<Key> keys) {
     public record Key(Bytes value, long ttlMillis, long token) {
         public Key {
             if (value.length() > KeyTransaction.MAX_VALUE_BYTES) {
-                throw new IllegalArgumentException("a value of " + value.length() + " bytes");
+                throw new IllegalArgumentException("value too long: " + value.length() + " bytes");
             }
         }
     }

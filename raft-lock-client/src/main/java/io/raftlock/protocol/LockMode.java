@@ -38,7 +38,7 @@ public record LockMode(Kind kind, int permits, int limit) {
                 };
         if (!isValid) {
             throw new IllegalArgumentException(
-                    "a lock of kind %s has no hold of %d of %d permits"
+                    "invalid mode for a %s lock: %d of %d permits"
                             .formatted(kind, permits, limit));
         }
     }

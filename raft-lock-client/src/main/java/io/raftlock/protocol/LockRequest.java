@@ -47,12 +47,12 @@ public record LockRequest(
         return !terms.others().isEmpty();
     }
 
-    /** Returns a copy for an owner that may stop waiting. */
+    /** Returns a copy marked as timed: its owner may give up waiting. */
     public LockRequest timed() {
         return withUntimed(false);
     }
 
-    /** Returns a copy for an owner that blocks until it has the lock. */
+    /** Returns a copy marked as untimed: its owner blocks until it has the lock. */
     public LockRequest untimed() {
         return withUntimed(true);
     }

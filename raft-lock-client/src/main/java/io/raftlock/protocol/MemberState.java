@@ -4,7 +4,7 @@ package io.raftlock.protocol;
 public enum MemberState {
     VOTER(1),
     /**
-     * The cluster is waiting for the member's node to be started with an empty disk, or with its
+     * The cluster is waiting for the member's node to start, either with an empty disk or with its
      * new addresses.
      */
     AWAITED(2),
@@ -29,7 +29,7 @@ public enum MemberState {
             case 2 -> AWAITED;
             case 3 -> JOINING;
             case 4 -> LEAVING;
-            default -> throw new ProtocolException("unknown state of a member " + code);
+            default -> throw new ProtocolException("unknown member state " + code);
         };
     }
 }

@@ -168,7 +168,7 @@ record OptionalFields(
     private static void requireEnd(ByteBuf field) {
         if (field.isReadable()) {
             throw new ProtocolException(
-                    "%d bytes at the end of an optional field".formatted(field.readableBytes()));
+                    "%d trailing bytes in an optional field".formatted(field.readableBytes()));
         }
     }
 }

@@ -8,7 +8,7 @@ package io.raftlock.protocol;
  * @param most the limit: at least 0, or {@link #UNLIMITED}
  */
 public record Quota(Scope scope, String name, Resource resource, int most) {
-    /** Setting this limit removes a quota. */
+    /** No limit. Setting a quota to this value removes the quota. */
     public static final int UNLIMITED = Integer.MAX_VALUE;
 
     /** What a quota applies to. The codes are part of the protocol and of the log format. */
@@ -39,7 +39,7 @@ public record Quota(Scope scope, String name, Resource resource, int most) {
                     return each;
                 }
             }
-            throw new ProtocolException("unknown scope of a quota " + code);
+            throw new ProtocolException("unknown quota scope " + code);
         }
     }
 
@@ -92,7 +92,7 @@ public record Quota(Scope scope, String name, Resource resource, int most) {
                     return each;
                 }
             }
-            throw new ProtocolException("unknown resource of a quota " + code);
+            throw new ProtocolException("unknown quota resource " + code);
         }
     }
 }

@@ -38,7 +38,7 @@ final class RecallCodec {
         boolean isCached = in.readBoolean();
         List<Long> inUse = WIRE.readList(in, ByteBuf::readLong);
         if (inUse.size() > ProtocolLimits.MAX_HOLDS_IN_USE) {
-            throw new ProtocolException(inUse.size() + " holds in use");
+            throw new ProtocolException("too many holds in use: " + inUse.size());
         }
         return new Request.Acquire(
                 acquire.session(),

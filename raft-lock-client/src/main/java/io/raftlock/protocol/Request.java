@@ -592,7 +592,7 @@ public sealed interface Request {
         public ReadVersions {
             names = List.copyOf(names);
             if (names.size() > KeyTransaction.MAX_KEYS) {
-                throw new IllegalArgumentException(names.size() + " keys");
+                throw new IllegalArgumentException("too many keys: " + names.size());
             }
         }
     }

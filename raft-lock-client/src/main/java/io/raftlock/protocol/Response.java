@@ -29,7 +29,7 @@ public sealed interface Response {
      * Confirms that the session's TTL is renewed, counted from when the keep-alive was sent. This
      * is safe because the leader confirmed its leadership after receiving the keep-alive.
      *
-     * @param grants the grants of the acquires that the keep-alive asked about
+     * @param grants the grants of any acquires queried in {@link Request.KeepAlive#pending}
      * @param gone the request numbers of the queried acquires that have ended, were cancelled or
      *     were never seen. Forcibly released holds are included even if they were not queried
      * @param recalled the recalls of current holds, repeated in case a push was lost. Since version

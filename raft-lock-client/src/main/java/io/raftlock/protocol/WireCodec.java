@@ -149,7 +149,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
     protected int readSize(ByteBuf in) {
         int size = in.readUnsignedShort();
         if (size > in.readableBytes()) {
-            throw new ProtocolException("list of " + size + " values");
+            throw new ProtocolException("invalid list size: " + size);
         }
         return size;
     }
@@ -157,7 +157,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
     @Override
     protected void writeSize(ByteBuf out, int size) {
         if (size > MAX_LIST_SIZE) {
-            throw new IllegalArgumentException("list of " + size + " values");
+            throw new IllegalArgumentException("list too long: " + size + " values");
         }
         out.writeShort(size);
     }
@@ -183,7 +183,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
     private static byte[] readBytes(ByteBuf in, int maxBytes) {
         int length = in.readUnsignedShort();
         if (length > maxBytes || length > in.readableBytes()) {
-            throw new ProtocolException("text of " + length + " bytes");
+            throw new ProtocolException("invalid text length: " + length + " bytes");
         }
         byte[] bytes = new byte[length];
         in.readBytes(bytes);
@@ -282,6 +282,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
     }
 
     private void writeDetails(ByteBuf out, Response.LockDetails details) {
+        // The first three components: lockKind, limit and clockMillis.
         writeFirst(out, details, 3);
         writeList(out, details.holders(), this::writeParty);
         out.writeInt(details.holderCount());

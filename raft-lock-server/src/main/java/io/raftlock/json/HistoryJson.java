@@ -80,7 +80,7 @@ public final class HistoryJson {
             case DELETED_SHORT -> "Holds of up to a second" + deletedSuffix;
             case DELETED_BUSY -> "Holds of busy locks (more than ten a minute)" + deletedSuffix;
             case DELETED_OFTEN_LOST ->
-                    "Losses of locks with more than ten a minute" + deletedSuffix;
+                    "Lost holds of frequently lost locks (more than ten a minute)" + deletedSuffix;
             case COUNTED ->
                     String.format(
                             Locale.ROOT,

@@ -31,7 +31,7 @@ public final class Shutdown {
     /** The share of the close timeout that is reserved for closing the session. */
     private static final long SESSION_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** The interval at which a condition is polled. */
+    /** How often {@link #poll} checks its condition. */
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** How long to wait for queued log lines, since the process may be about to exit. */

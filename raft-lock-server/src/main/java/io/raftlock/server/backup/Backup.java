@@ -108,7 +108,7 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
         CRC32C checksum = new CRC32C();
         checksum.update(bytes.slice(0, end));
         if (bytes.getInt(end) != (int) checksum.getValue()) {
-            throw incomplete(file, null);
+            throw damagedFileException(file, null);
         }
         try (DataInputStream in =
                 new DataInputStream(
@@ -124,11 +124,11 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
             throw new BackupException(
                     "%s: %s".formatted(file, newerFormat.getMessage()), newerFormat);
         } catch (DamagedSnapshotException damage) {
-            throw incomplete(file, damage);
+            throw damagedFileException(file, damage);
         }
     }
 
-    private static BackupException incomplete(String file, @Nullable Exception cause) {
+    private static BackupException damagedFileException(String file, @Nullable Exception cause) {
         return new BackupException(
                 "%s is truncated or damaged: copy it here again, or use an older backup"
                         .formatted(file),

@@ -29,8 +29,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     private volatile SessionKeeper keeper;
 
     /**
-     * The number of unfinished tasks passed to {@link #delayCloseUntil}. They may still need to
-     * take over detached holds. Any thread.
+     * The number of unfinished tasks passed to {@link #delayCloseUntil}. Those tasks may still need to acquire detached locks. Accessed from any thread.
      */
     private final AtomicInteger unfinishedWork = new AtomicInteger();
 

@@ -91,7 +91,7 @@ final class AcquireSubmitter {
         } catch (RejectedExecutionException closed) {
             call.fail(Errors::closed);
         } catch (Error threadStartFailure) {
-            // The loop may have queued the task, and run it once it gets a thread.
+            // The task may already be queued, and would then run if the loop starts later.
             call.giveUp(ClientMetrics.Outcome.FAILED);
             throw threadStartFailure;
         }

@@ -159,7 +159,7 @@ final class LocalHolds implements Lender {
         waiters.clear();
     }
 
-    // -- Lender: local holds depend on no lease
+    // -- Lender methods: local holds have no lease that could expire
 
     @Override
     public boolean isLeaseLive(long nowNanos) {

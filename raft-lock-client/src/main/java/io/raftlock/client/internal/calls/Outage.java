@@ -41,7 +41,7 @@ final class Outage {
      * Starts an outage, unless one is in progress. Called when the client needs a leader and has
      * none.
      *
-     * @param whenDeclared runs unless the outage ends first
+     * @param whenDeclared runs if the outage lasts long enough to be declared
      */
     void begin(Runnable whenDeclared) {
         if (!hasBegun) {

@@ -132,7 +132,7 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Creates the {@linkplain AcquireSpec#proxy proxy} for the local queue that this call waits in.
+     * Creates a <i>proxy</i>: a single acquire that waits in the cluster on behalf of all callers in this call's local queue.
      */
     public AcquireCall proxy(long owner, CallPromise<Optional<Hold>> result) {
         AcquireCall proxy =
@@ -351,7 +351,7 @@ public final class AcquireCall extends NumberedRequest {
                 && !isBehindRelease();
     }
 
-    /** Whether the call may be queued behind a hold that this client has released. */
+    /** Whether the call may be queued behind this client's own hold, whose async release the cluster has not yet confirmed. */
     private boolean isBehindRelease() {
         Session session = session();
         return session != null && session.isBehindRelease(this);

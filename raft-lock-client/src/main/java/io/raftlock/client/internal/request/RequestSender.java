@@ -54,8 +54,7 @@ public final class RequestSender {
     private final ReleasePacing pacing = new ReleasePacing();
 
     /**
-     * Sends a release that {@link ReleasePacing} held back, unless another request flushes it
-     * first.
+     * The timer that sends a release delayed by {@link ReleasePacing}, unless another request flushes the release first.
      */
     private Loop.Timer lingerTimer = Loop.Timer.NONE;
 
@@ -132,7 +131,7 @@ public final class RequestSender {
         flushUnsent();
     }
 
-    /** As {@link #submitUrgent}, but the release may linger: see {@link ReleasePacing}. */
+    /** As {@link #submitUrgent}, but may delay the release briefly; see {@link ReleasePacing}. */
     public void submitAsync(ReleaseCall release) {
         unsentUrgent.add(release);
         if (pacing.recordRelease(loop.nanoTime())) {
@@ -292,6 +291,7 @@ public final class RequestSender {
         return session != null && lastNumber - answeredUpTo < limit;
     }
 
+    /** Assigns the next request number, and sends the request for the first time. */
     private void sendFirst(NumberedRequest request) {
         lastNumber++;
         request.assignNumber(lastNumber, loop.nanoTime());

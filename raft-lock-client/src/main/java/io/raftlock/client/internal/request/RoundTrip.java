@@ -19,7 +19,7 @@ public final class RoundTrip {
     private static final int WARM_UP_ANSWERS = 8;
 
     private final Loop loop;
-    private volatile long usualNanos;
+    private volatile long typicalNanos;
 
     /** The longest recent response time, which decays a little with each answer. */
     private volatile long slowestNanos;
@@ -32,20 +32,20 @@ public final class RoundTrip {
     }
 
     /**
-     * Records a response time. An outlier barely raises the usual time, because a pause of the
+     * Records a response time. An outlier barely raises the typical time, because a pause of the
      * leader or of this process does not predict the next response.
      */
     void recordResponse(long sentNanos) {
         long sampleNanos = loop.nanoTime() - sentNanos;
-        long usual = usualNanos;
+        long typical = typicalNanos;
         if (answerCount == 0) {
-            usual = sampleNanos;
-        } else if (sampleNanos < usual) {
-            usual -= (usual - sampleNanos) / 2;
+            typical = sampleNanos;
+        } else if (sampleNanos < typical) {
+            typical -= (typical - sampleNanos) / 2;
         } else {
-            usual = Math.min(sampleNanos, usual + usual / 4 + 1);
+            typical = Math.min(sampleNanos, typical + typical / 4 + 1);
         }
-        usualNanos = usual;
+        typicalNanos = typical;
         slowestNanos = Math.max(sampleNanos, slowestNanos - slowestNanos / 32);
         if (!isWarmedUp) {
             answerCount++;
@@ -54,11 +54,11 @@ public final class RoundTrip {
     }
 
     /**
-     * Returns how a timed acquire should wait. An acquire whose timeout is shorter than the usual
+     * Returns how a timed acquire should wait. An acquire whose timeout is shorter than the typical
      * response time does not queue: the lock would be granted to a caller who has given up.
      */
     public AcquireCall.WaitMode waitModeFor(long timeoutNanos) {
-        return isWarmedUp && timeoutNanos < usualNanos
+        return isWarmedUp && timeoutNanos < typicalNanos
                 ? AcquireCall.WaitMode.NONE
                 : AcquireCall.WaitMode.LIMITED;
     }

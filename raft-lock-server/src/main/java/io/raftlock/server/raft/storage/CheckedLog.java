@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The engine's log, which reports why it cannot be opened, read or written. One thread of the
+ * The Raft engine's log storage. It checks the log for damage before opening it, and reports the cause of any failure to open, read or write it. One thread of the
  * engine writes, any thread reads.
  */
 public final class CheckedLog implements LogStorage {
@@ -37,7 +37,7 @@ public final class CheckedLog implements LogStorage {
     private final WalRoom walPreallocator;
     private final RecentEntries recentEntries = new RecentEntries();
 
-    // Set when it is opened.
+    // Set by init().
     private @Nullable RocksLog log;
     private @Nullable LogEntryEncoder encoder;
     private @Nullable LogEntryDecoder decoder;
@@ -82,7 +82,7 @@ public final class CheckedLog implements LogStorage {
             log = rocksLog;
             dropPlaceholder(rocksLog);
             syncedIndex = Math.max(rocksLog.last(), rocksLog.first() - 1);
-            rocksLog.configurations(
+            rocksLog.forEachConfiguration(
                     entry -> addConfiguration(entry, options.getConfigurationManager()));
             return true;
         } catch (IOException | RocksDBException failure) {
@@ -241,7 +241,7 @@ public final class CheckedLog implements LogStorage {
         try {
             log().reclaim();
         } catch (RocksDBException | IllegalStateException failure) {
-            LOG.debug("The log in {} keeps files that it does not need", directory, failure);
+            LOG.debug("Cannot delete obsolete log files in {}", directory, failure);
         }
     }
 

@@ -78,7 +78,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Whether the node that uses {@code root} may have voted. */
+    /** Whether the directory has a log, vote or snapshot, so that its node may have voted. */
     public static boolean hasVoted(Path root) {
         return RAFT_SUBDIRECTORIES.stream()
                 .anyMatch(subdirectory -> !isMissingOrEmpty(root.resolve(subdirectory)));
@@ -215,7 +215,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         return name.equals(LOCK)
                 || (name.equals(HISTORY) && isHistory(file))
-                || name.equals(IDENTITY + DurableFile.DRAFT)
+                || name.equals(IDENTITY + DurableFile.TEMP_SUFFIX)
                 || DataFiles.isIgnored(name);
     }
 

@@ -9,7 +9,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Why an undamaged disk accepts no writes. */
+/** A reason why an otherwise healthy disk rejects writes. */
 public enum DiskFault {
     FULL("no space left", "the disk is full", "free up space and start the node again"),
     QUOTA(
@@ -37,10 +37,10 @@ public enum DiskFault {
     }
 
     /**
-     * Returns the reason in parentheses and the advice to the operator, as the end of a sentence.
+     * Returns {@code "(reason): advice"}, to be appended to a message for the operator.
      *
      * @param path the path that could not be written
-     * @param defaultAdvice the advice if the disk accepts writes
+     * @param defaultAdvice the advice to give if the cause is none of these faults
      */
     static String explain(Path path, Throwable failure, String defaultAdvice) {
         DiskFault fault = of(path, failure);

@@ -10,8 +10,8 @@ import java.nio.file.StandardOpenOption;
 
 /** Writes small files durably and atomically. */
 public final class DurableFile {
-    /** Suffix of the file's name until it is complete. */
-    static final String DRAFT = ".new";
+    /** The suffix of the temporary file that is written and then renamed into place. */
+    static final String TEMP_SUFFIX = ".new";
 
     private DurableFile() {}
 
@@ -19,11 +19,11 @@ public final class DurableFile {
      * Writes the whole file or nothing, even if the machine crashes; returns when it is on disk.
      */
     static void write(Path file, byte[] content) throws IOException {
-        Path draft = file.resolveSibling(file.getFileName() + DRAFT);
-        Files.write(draft, content);
-        PrivateDirectory.restrictFile(draft);
-        force(draft, StandardOpenOption.WRITE);
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        Path tempFile = file.resolveSibling(file.getFileName() + TEMP_SUFFIX);
+        Files.write(tempFile, content);
+        PrivateDirectory.restrictFile(tempFile);
+        force(tempFile, StandardOpenOption.WRITE);
+        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
         forceName(file);
     }
 

@@ -52,7 +52,7 @@ public final class FileOwner {
     }
 
     /**
-     * Takes ownership of a root-owned file or directory on behalf of this user. Links are skipped,
+     * Changes the owner of a root-owned file or directory to this user. Links are skipped,
      * as they can point anywhere.
      */
     public void take(Path path) throws IOException {

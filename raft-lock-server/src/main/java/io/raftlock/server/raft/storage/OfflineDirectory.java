@@ -71,6 +71,7 @@ public final class OfflineDirectory implements AutoCloseable {
                     Optional<Path> unused = offlineDirectory.finishReplacement();
                     offlineDirectory.wasInterrupted = true;
                 }
+                // Throws if the directory belongs to another node.
                 Optional<String> unused =
                         DataDirectory.membership(root, cluster, nodeId, Function.identity());
                 PrivateDirectory.restrict(root);
@@ -127,12 +128,12 @@ public final class OfflineDirectory implements AutoCloseable {
      * @return where the old content is kept, if there was any
      */
     public Optional<Path> replace(FirstFiles content) throws NodeStartException {
-        Path draft = root.resolve(STAGING_DIRECTORY);
+        Path staging = root.resolve(STAGING_DIRECTORY);
         try {
-            delete(draft);
-            content.write(draft);
-            user.chownDataDirectory(draft);
-            mover.move(draft, root.resolve(REPLACEMENT));
+            delete(staging);
+            content.write(staging);
+            user.chownDataDirectory(staging);
+            mover.move(staging, root.resolve(REPLACEMENT));
             return finishReplacement();
         } catch (IOException failure) {
             throw DataDirectory.unusable(root, failure);
@@ -148,10 +149,10 @@ public final class OfflineDirectory implements AutoCloseable {
     public void skipTo(long index, SavedState saved, Member voter) throws NodeStartException {
         SnapshotDirectory snapshot =
                 new SnapshotDirectory(saved.state(), index, saved.lastTerm(), voter);
-        Path draft = root.resolve(STAGING_DIRECTORY);
+        Path staging = root.resolve(STAGING_DIRECTORY);
         try {
-            snapshot.write(draft);
-            mover.move(draft, root.resolve("snapshot").resolve(snapshot.name()));
+            snapshot.write(staging);
+            mover.move(staging, root.resolve("snapshot").resolve(snapshot.name()));
         } catch (IOException failure) {
             throw DataDirectory.unusable(root, failure);
         }

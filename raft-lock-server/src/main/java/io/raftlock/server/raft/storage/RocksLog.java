@@ -76,8 +76,8 @@ final class RocksLog implements AutoCloseable {
     static RocksLog open(Path directory) throws RocksDBException {
         Class<?> optionsKey = RocksDBLogStorage.class;
         DBOptions options = StorageOptionsFactory.getRocksDBOptions(null, optionsKey);
-        // Otherwise many MiB go to the disk when an SST file is synced, and the fsync of an entry
-        // would have to wait for them.
+        // Without direct I/O, syncing an SST file flushes many MiB at once, which stalls the
+        // fsync of log entries.
         options.setUseDirectIoForFlushAndCompaction(DirectWrites.arePossible(directory));
         ColumnFamilyOptions familyOptions =
                 StorageOptionsFactory.getRocksDBColumnFamilyOptions(null, optionsKey)
@@ -151,7 +151,7 @@ final class RocksLog implements AutoCloseable {
     }
 
     /** Passes the configuration entries to the consumer, in order. */
-    void configurations(Consumer<byte[]> consumer) throws RocksDBException {
+    void forEachConfiguration(Consumer<byte[]> consumer) throws RocksDBException {
         try (RocksIterator iterator = db.newIterator(configurations, readOptions)) {
             for (iterator.seek(key(firstIndex)); hasEntry(iterator); iterator.next()) {
                 if (iterator.key().length == Long.BYTES) {
@@ -230,7 +230,7 @@ final class RocksLog implements AutoCloseable {
     }
 
     /**
-     * Frees the disk space of entries before the first one, as far as whole files can be deleted.
+     * Frees disk space by deleting the SST files that contain only truncated entries.
      */
     void reclaim() throws RocksDBException {
         whileOpen(

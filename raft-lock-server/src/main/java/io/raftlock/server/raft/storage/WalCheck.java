@@ -290,7 +290,7 @@ final class WalCheck {
      * is shorter than any entry.
      */
     private boolean isUnsyncedTruncation(int gapOffset) {
-        int secondRecord = endOfRecord(gapOffset, DELETE_RANGE_BYTES);
+        int secondRecord = nextRecordOffset(gapOffset, DELETE_RANGE_BYTES);
         return isIntact(secondRecord)
                 && bytes.get(secondRecord + TYPE_OFFSET) == FULL
                 && lengthAt(secondRecord) == FAMILY_DELETE_RANGE_BYTES
@@ -299,7 +299,7 @@ final class WalCheck {
     }
 
     /** Returns the offset of the next record, given a record's start and payload length. */
-    private static int endOfRecord(int start, int length) {
+    private static int nextRecordOffset(int start, int length) {
         int offset = skipTrailer(start);
         int remainingBytes = length;
         while (remainingBytes > leftInBlock(offset) - HEADER) {
@@ -309,8 +309,8 @@ final class WalCheck {
         return skipTrailer(offset + HEADER + remainingBytes);
     }
 
-    private boolean isFollowedByRecord(int damage) {
-        for (int offset = damage + 1; offset + HEADER <= bytes.limit(); offset++) {
+    private boolean isFollowedByRecord(int damageOffset) {
+        for (int offset = damageOffset + 1; offset + HEADER <= bytes.limit(); offset++) {
             int type = bytes.get(offset + TYPE_OFFSET);
             // Other fragments may belong to the torn write itself.
             if ((type == FULL || type == FIRST) && lengthAt(offset) > 0 && isIntact(offset)) {

@@ -38,7 +38,7 @@ final class WalRoom implements AutoCloseable {
      */
     private static final int CHUNK_BYTES = 256 * 1024;
 
-    /** Reserve for writes that are not counted, such as truncations. */
+    /** A safety margin for writes that are not counted, such as truncations. */
     private static final int MIN_REMAINING_BYTES = 32 * 1024;
 
     private static final ByteBuffer ZEROS =
@@ -70,8 +70,7 @@ final class WalRoom implements AutoCloseable {
     }
 
     /**
-     * Appends zeros if the space is used up. Called after each write. If it fails, nothing is lost
-     * but speed, as the file then grows with each write.
+     * Appends zeros if the space is used up. Called after each write. A failure only hurts performance, as the file then grows with each write.
      */
     synchronized void replenish() {
         long fragments = 2 + pendingBytes / WalCheck.BLOCK;
