@@ -92,7 +92,7 @@ final class AsyncTask<T extends @Nullable Object> {
                     stage.whenComplete(
                             (value, thrown) -> releaseAndComplete(grant, value, causeOf(thrown)));
         } catch (Throwable thrown) {
-            // Throwable: whatever ends the task, the lock has to be released.
+            // Catch errors too: the lock must be released however the task ends.
             releaseAndComplete(grant, null, thrown);
         }
     }

@@ -33,7 +33,7 @@ public record LockUser(
         Optional<Duration> left,
         boolean isCached) {
 
-    /** Describes a user that does not cache the lock. */
+    /** Describes a holder or waiter that does not cache the lock. */
     public LockUser(
             Optional<SessionId> session,
             String clientName,

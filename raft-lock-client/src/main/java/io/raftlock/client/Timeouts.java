@@ -5,7 +5,7 @@ import io.raftlock.client.internal.base.Durations;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 
-/** The exceptions of tasks that did not run because their wait timed out. */
+/** Creates the exception for a task whose wait for a lock or permit timed out. */
 final class Timeouts {
     private Timeouts() {}
 

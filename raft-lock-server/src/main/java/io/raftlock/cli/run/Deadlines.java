@@ -18,7 +18,7 @@ record Deadlines(long termCentis, long killCentis) {
 
     /**
      * Returns the deadlines for a lease with the given time remaining. SIGTERM is due a third of
-     * the TTL before the lease ends, and SIGKILL a tenth.
+     * the TTL before the lease ends, and SIGKILL a tenth of the TTL before it ends.
      *
      * @param nowCentis the current time, read before {@code remaining} so that a pause in between
      *     makes the deadlines earlier
@@ -59,7 +59,7 @@ record Deadlines(long termCentis, long killCentis) {
     }
 
     /** Whether the kill deadlines differ by more than a rounding error. */
-    boolean differFrom(Deadlines other) {
+    boolean killTimeDiffersFrom(Deadlines other) {
         return Math.abs(killCentis - other.killCentis) > 2;
     }
 }

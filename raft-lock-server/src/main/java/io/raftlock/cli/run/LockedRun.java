@@ -82,8 +82,7 @@ public record LockedRun(
      * wait simply times out.
      */
     private CompletableFuture<Optional<LockGrant>> acquire(@Nullable Duration wait) {
-        return lock.within()
-                .apply(Duration.ZERO)
+        return tryAcquire(Duration.ZERO)
                 .thenCompose(
                         grant -> {
                             if (grant.isPresent() || Duration.ZERO.equals(wait)) {
@@ -92,14 +91,18 @@ public record LockedRun(
                             listener.waiting();
                             return wait == null
                                     ? lock.withoutLimit().get().thenApply(Optional::of)
-                                    : lock.within().apply(wait).thenCompose(this::retryOnceIfEmpty);
+                                    : tryAcquire(wait).thenCompose(this::retryOnceIfEmpty);
                         });
+    }
+
+    private CompletableFuture<Optional<LockGrant>> tryAcquire(Duration timeout) {
+        return lock.within().apply(timeout);
     }
 
     private CompletableFuture<Optional<LockGrant>> retryOnceIfEmpty(Optional<LockGrant> grant) {
         return grant.isPresent()
                 ? CompletableFuture.completedFuture(grant)
-                : lock.within().apply(Duration.ZERO);
+                : tryAcquire(Duration.ZERO);
     }
 
     /**

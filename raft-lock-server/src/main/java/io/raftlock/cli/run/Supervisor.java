@@ -37,8 +37,8 @@ final class Supervisor {
     private boolean isLockLost;
 
     /**
-     * Whether SIGTERM was received. If so, the sender decides how long processes may outlive the
-     * command, and {@link #killLeftoversCentis} is not scheduled.
+     * Whether SIGTERM was received. If so, its sender (such as systemd) decides when to kill the
+     * processes that outlive the command, so {@link #killLeftoversCentis} is not set.
      */
     private boolean hasReceivedSigterm;
 
@@ -113,7 +113,7 @@ final class Supervisor {
             if (state == JobControl.State.GONE) {
                 watchdog.terminateJob();
             }
-            if (nextDeadlines.differFrom(sentDeadlines)) {
+            if (nextDeadlines.killTimeDiffersFrom(sentDeadlines)) {
                 watchdog.updateDeadlines(nextDeadlines);
                 sentDeadlines = nextDeadlines;
             }

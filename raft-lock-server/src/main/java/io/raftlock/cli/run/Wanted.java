@@ -12,8 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The lock or semaphore permit that a command wants to run under, represented by two functions that
- * acquire it.
+ * The functions that acquire the lock or semaphore permit for a command, with or without a timeout.
  *
  * @param within acquires the lock or permit within the given timeout, or yields empty
  * @param withoutLimit acquires the lock or permit, waiting indefinitely

@@ -20,10 +20,10 @@ import java.util.concurrent.Future;
  *
  * <p>Another attempt at the same acquire may be in progress at another node. Cancelling a granted
  * acquire releases the lock, so an attempt that gives up must not cancel a grant that the other
- * attempt has already reported to the caller. Both ways of settling therefore use the {@linkplain
- * RequestNumber#spare spare request number}, under which the cluster executes only one command:
- * giving up cancels the acquire, and accepting sends a no-op cancel. A keep-alive then reveals
- * which of the two commands was executed.
+ * attempt has already reported to the caller. To give up, an attempt cancels the acquire; to
+ * accept, it sends a no-op cancel. Both commands use the same {@linkplain RequestNumber#spare spare
+ * request number}, so the cluster executes only the first to arrive. A keep-alive then reveals
+ * which one that was.
  *
  * <p>If the caller disconnects or wants to keep its place in the queue, the attempt leaves the
  * acquire unsettled. The leader then cancels the acquire with the spare number, unless a retry
@@ -131,10 +131,10 @@ final class Acquisition {
                 .thenCompose(
                         keptAlive -> {
                             boolean isHeld = !keptAlive.grants().isEmpty();
-                            if (!gateway.leaderExpiresAcquires()
-                                    || keptAlive.gone().contains(number.value())
-                                    || ((isHeld || !keepsPlaceInQueue)
-                                            && !call.disconnected().isDone())) {
+                            boolean hasEnded = keptAlive.gone().contains(number.value());
+                            boolean isRetryExpected =
+                                    call.disconnected().isDone() || (keepsPlaceInQueue && !isHeld);
+                            if (!gateway.leaderExpiresAcquires() || hasEnded || !isRetryExpected) {
                                 return settleAndConfirm(isHeld);
                             }
                             gateway.reportCallerLeft(call.caller(), session, number.value());

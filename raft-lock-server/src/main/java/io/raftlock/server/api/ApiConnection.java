@@ -44,7 +44,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     /** Marks this as a plaintext connection to a port that requires TLS. */
-    void refusePlaintext() {
+    void markPlaintext() {
         lacksTls = true;
     }
 

@@ -48,10 +48,10 @@ public final class ApiListener implements AutoCloseable {
         connections = new Connections(maxConnections);
         EventLoop loop = loops.next();
         connector = new Connector(loop, node.gateway(), tls == null ? null : tls.anonymousLinks());
-        int maxLinks =
-                Math.max(1, config.limits().connections() / (ProtocolLimits.MAX_MEMBERS + 1));
         // Limit this node's connections to the leader, so that all gateways together leave room for
         // the leader's other clients.
+        int maxLinks =
+                Math.max(1, config.limits().connections() / (ProtocolLimits.MAX_MEMBERS + 1));
         Gateway gateway = new Gateway(connector, new Links(node.gateway(), connector, maxLinks));
         endpoints.addAll(new SessionEndpoints(gateway).all());
         // Keep some connections free for the releases that waiters depend on.
@@ -91,7 +91,7 @@ public final class ApiListener implements AutoCloseable {
                 .addLast(
                         tls == null
                                 ? new PlainPort("API port")
-                                : tls.entrance(plain -> connection.refusePlaintext()),
+                                : tls.entrance(plain -> connection.markPlaintext()),
                         new HttpServerCodec(),
                         rules,
                         new BoundedBody(largeBodies),

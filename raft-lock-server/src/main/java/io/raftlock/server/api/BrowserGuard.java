@@ -31,7 +31,7 @@ final class BrowserGuard {
      * Refuses DNS rebinding, in which a site points its own name at this node. The check is
      * unnecessary with TLS, because the node has no certificate for the site's name.
      */
-    void requireOwnHost(HttpHeaders headers) {
+    void requireAllowedHost(HttpHeaders headers) {
         if (!headers.contains(HttpHeaderNames.HOST)) {
             // HTTP/1.0 allows omitting the header, but no browser does.
             return;
@@ -56,7 +56,7 @@ final class BrowserGuard {
      * Refuses cross-origin requests. Both HTTP and HTTPS origins are accepted, because a proxy may
      * terminate TLS.
      */
-    static void requireOwnOrigin(HttpHeaders headers) {
+    static void requireSameOrigin(HttpHeaders headers) {
         String host = headers.get(HttpHeaderNames.HOST, "");
         String origin = headers.get(HttpHeaderNames.ORIGIN);
         String site = headers.get("sec-fetch-site", "none");

@@ -71,8 +71,8 @@ final class Cancellation {
     }
 
     private CompletableFuture<Response> cancel(RequestNumber acquire) {
-        RequestNumber number = numberOfCancel(acquire);
-        return ask(number.value(), number.answeredUpTo(), acquire);
+        RequestNumber number = cancelRequestNumber(acquire);
+        return sendCancel(number.value(), number.answeredUpTo(), acquire);
     }
 
     /**
@@ -81,8 +81,8 @@ final class Cancellation {
      */
     private CompletableFuture<Response> cancelInAdvance(RequestNumber acquire) {
         long answeredUpTo =
-                Math.min(acquire.answeredUpTo(), numberOfCancel(acquire).answeredUpTo());
-        return ask(acquire.spare(), answeredUpTo, acquire)
+                Math.min(acquire.answeredUpTo(), cancelRequestNumber(acquire).answeredUpTo());
+        return sendCancel(acquire.spare(), answeredUpTo, acquire)
                 .exceptionally(
                         failure -> {
                             ApiError error = ApiError.of(failure);
@@ -95,11 +95,11 @@ final class Cancellation {
                         });
     }
 
-    private RequestNumber numberOfCancel(RequestNumber acquire) {
+    private RequestNumber cancelRequestNumber(RequestNumber acquire) {
         return RequestNumber.of(call.fields(), "requestId", "cancel " + acquire.value());
     }
 
-    private CompletableFuture<Response> ask(long number, long answeredUpTo, RequestNumber acquire) {
+    private CompletableFuture<Response> sendCancel(long number, long answeredUpTo, RequestNumber acquire) {
         return gateway.ask(
                 call.caller(),
                 session,

@@ -72,9 +72,10 @@ final class HistoryEndpoints {
 
     private CompletableFuture<Response.History> fillGapsFromOtherNodes(
             Response.History page, HttpCaller caller, Request.ReadHistory request) {
+        int maxHolds = request.most();
         CompletableFuture<Response.History> result = CompletableFuture.completedFuture(page);
         for (String address : HistoryPages.nodesToAsk(page)) {
-            // A client certificate cannot be forwarded.
+            // Ask no other node for a caller with a client certificate: it cannot be forwarded.
             if (caller.certificateName().isEmpty() && FileDescriptors.Use.GATEWAY.tryTake()) {
                 Link link = connector.toNode(address, caller);
                 CompletableFuture<Response> otherResponse =
@@ -86,7 +87,7 @@ final class HistoryEndpoints {
                                 otherResponse,
                                 (mergedPage, otherPage) ->
                                         HistoryPages.complete(
-                                                mergedPage, otherPage, request.most()));
+                                                mergedPage, otherPage, maxHolds));
             }
         }
         return result;

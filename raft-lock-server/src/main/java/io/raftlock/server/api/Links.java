@@ -18,7 +18,7 @@ import java.util.concurrent.Future;
 import java.util.function.Predicate;
 
 /**
- * The open links to the leader. This is only a cache: any link can be closed at any time. Owned by
+ * The open connections ({@link Link}s) to the leader. This is only a cache: any link can be closed at any time. Owned by
  * the API's thread.
  */
 final class Links {

@@ -111,7 +111,7 @@ final class LockEndpoints {
     }
 
     private CompletableFuture<ObjectNode> cancel(Call call) {
-        // The mode is not needed, but a misspelled one is refused like any invalid field.
+        // Only validates the field: the cancellation tries every mode.
         modeName(call.fields());
         return new Cancellation(gateway, call, MODES).run().thenApply(done -> Replies.object());
     }

@@ -185,7 +185,7 @@ final class OperatorEndpoints {
      * address.
      */
     private static ObjectNode auditAndReply(Call call, String action) {
-        AUDIT.info("{} was asked for over HTTP from {}", action, call.caller().host());
+        AUDIT.info("{} was requested over HTTP from {}", action, call.caller().host());
         return Replies.object();
     }
 }

@@ -70,7 +70,7 @@ final class Routes {
                     : CompletableFuture.completedFuture(wrongMethod(method, HttpMethod.GET));
         }
         if (channel.pipeline().get(SslHandler.class) == null) {
-            guard.requireOwnHost(request.headers());
+            guard.requireAllowedHost(request.headers());
         }
         if (endpoint == null) {
             FullHttpResponse file =
@@ -78,7 +78,7 @@ final class Routes {
             return CompletableFuture.completedFuture(
                     method.equals(HttpMethod.GET) ? file : wrongMethod(method, HttpMethod.GET));
         }
-        BrowserGuard.requireOwnOrigin(request.headers());
+        BrowserGuard.requireSameOrigin(request.headers());
         if (!method.equals(endpoint.method())) {
             return CompletableFuture.completedFuture(wrongMethod(method, endpoint.method()));
         }

@@ -18,7 +18,7 @@ final class Admission {
     static final long SHORT_MILLIS = 1_000;
 
     /** How many holds per minute one lock may add to each of the spaces LOST, LONG and SHORT. */
-    static final int ALLOWANCE = 10;
+    static final int ALLOWANCE_PER_MINUTE = 10;
 
     /** How many holds per second all locks together may add to {@link Space#SHORT}. */
     static final int SHORT_PER_SECOND = 50;
@@ -26,7 +26,7 @@ final class Admission {
     /** How many short holds per second all locks together may add to {@link Space#BUSY}. */
     static final int BUSY_SHORT_PER_SECOND = 20;
 
-    /** How many seconds of unused rate a {@link Budget} can accumulate. */
+    /** How many seconds of unused rate a {@link TokenBucket} can accumulate. */
     static final int BURST_SECONDS = 10;
 
     private static final int MAX_TRACKED_LOSSES = 32_768;
@@ -47,8 +47,8 @@ final class Admission {
      */
     private final Map<Long, Long> nextTokenAfterLoss = new LinkedHashMap<>();
 
-    private final Budget shortBudget = new Budget(SHORT_PER_SECOND);
-    private final Budget busyBudget = new Budget(BUSY_SHORT_PER_SECOND);
+    private final TokenBucket shortBudget = new TokenBucket(SHORT_PER_SECOND);
+    private final TokenBucket busyBudget = new TokenBucket(BUSY_SHORT_PER_SECOND);
     private long minute;
 
     /** Returns the space for the hold, or null if the hold is to be counted but not stored. */
@@ -100,7 +100,7 @@ final class Admission {
     private boolean tryUseAllowance(byte[] counts, long hash) {
         long mixed = (hash ^ (minute * FNV_PRIME)) * GOLDEN_RATIO;
         int index = (int) (mixed >>> (Long.SIZE - COUNTER_BITS));
-        if (counts[index] >= ALLOWANCE) {
+        if (counts[index] >= ALLOWANCE_PER_MINUTE) {
             return false;
         }
         counts[index]++;
@@ -120,14 +120,14 @@ final class Admission {
         return hash ^ (hash >>> Integer.SIZE);
     }
 
-    /** A token bucket that starts full. */
-    private static final class Budget {
+    /** A rate limiter that starts full. Each token costs a fixed amount of elapsed time. */
+    private static final class TokenBucket {
         private static final long SECOND_MILLIS = 1_000;
 
         private final long costMillis;
         private long spentUntilMillis = Long.MIN_VALUE;
 
-        Budget(int perSecond) {
+        TokenBucket(int perSecond) {
             costMillis = SECOND_MILLIS / perSecond;
         }
 

@@ -34,7 +34,7 @@ final class BusyLocks {
         long failedTries;
         long waitedMillis;
 
-        LockActivity of(LockName name) {
+        LockActivity toActivity(LockName name) {
             return new LockActivity(name, grants, failedTries, waitedMillis);
         }
     }
@@ -118,7 +118,7 @@ final class BusyLocks {
                     });
         }
         List<LockActivity> locks = new ArrayList<>();
-        sums.forEach((name, sum) -> locks.add(sum.of(name)));
+        sums.forEach((name, sum) -> locks.add(sum.toActivity(name)));
         return locks.stream()
                 .filter(lock -> measure.of(lock) > 0 && filter.test(lock.name()))
                 .sorted(measure.highestFirst())

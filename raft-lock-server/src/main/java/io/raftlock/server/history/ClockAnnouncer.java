@@ -61,7 +61,7 @@ final class ClockAnnouncer {
         return term;
     }
 
-    void holdsChanged() {
+    void markHoldsChanged() {
         haveHoldsChanged = true;
     }
 

@@ -19,8 +19,8 @@ final class Gaps {
     static final int MAX_PER_KIND = 32;
 
     /**
-     * The distance below which {@link Kind#COUNTED} gaps, whose holds were counted but not stored,
-     * are merged.
+     * Two {@link Kind#COUNTED} gaps are merged if they are closer than this. Such gaps stand for
+     * holds that were counted but not stored.
      */
     private static final long MERGE_DISTANCE_MILLIS = 60_000;
 

@@ -141,8 +141,8 @@ public final class LockHistory implements AutoCloseable {
     // -- any thread
 
     /**
-     * Counts a failed attempt to acquire that was answered without a log entry. Does nothing if too
-     * many are waiting to be counted.
+     * Counts a failed acquire that was answered without a Raft log entry, for the statistics of the
+     * busiest locks. Drops it if the queue of such failures is full.
      */
     public void failedUnlogged(LockName name) {
         boolean unused = unloggedFailures.offer(name);
@@ -162,16 +162,17 @@ public final class LockHistory implements AutoCloseable {
         if (request instanceof Request.ReadHistory read) {
             return submit(() -> search(read, isVisible), unavailablePage());
         }
-        Request.ListBusiest list = (Request.ListBusiest) request;
+        Request.ListBusiest listRequest = (Request.ListBusiest) request;
         Predicate<LockName> filter =
-                name -> name.value().startsWith(list.prefix()) && isVisible.test(name.value());
-        int limit = Math.max(1, Math.min(MAX_BUSIEST_LOCKS, list.most()));
+                name -> name.value().startsWith(listRequest.prefix()) && isVisible.test(name.value());
+        int requestedLimit = listRequest.most();
+        int limit = Math.max(1, Math.min(MAX_BUSIEST_LOCKS, requestedLimit));
         return submit(
                 () ->
                         new Response.Busiest(
                                 node.id(),
                                 BusyLocks.WINDOW_MILLIS,
-                                busyLocks.top(filter, list.by(), limit, epochMillis.getAsLong())),
+                                busyLocks.top(filter, listRequest.by(), limit, epochMillis.getAsLong())),
                 BUSY);
     }
 
@@ -270,7 +271,7 @@ public final class LockHistory implements AutoCloseable {
             if (activeAnnouncer != null && entry.term == activeAnnouncer.term()) {
                 busyLocks.count(entry, nowMillis, nowMillis);
                 if (entry.beginsOrEndsHolds()) {
-                    activeAnnouncer.holdsChanged();
+                    activeAnnouncer.markHoldsChanged();
                 }
             } else if (recorder != null) {
                 busyLocks.count(entry, recorder.clock().toEpoch(entry.clockMillis), nowMillis);
@@ -305,10 +306,10 @@ public final class LockHistory implements AutoCloseable {
     }
 
     private void countUnloggedFailures() {
-        AppliedEntry tries = new AppliedEntry();
-        if (unloggedFailures.drainTo(tries.failedTries) > 0) {
+        AppliedEntry syntheticEntry = new AppliedEntry();
+        if (unloggedFailures.drainTo(syntheticEntry.failedTries) > 0) {
             long nowMillis = epochMillis.getAsLong();
-            busyLocks.count(tries, nowMillis, nowMillis);
+            busyLocks.count(syntheticEntry, nowMillis, nowMillis);
         }
     }
 

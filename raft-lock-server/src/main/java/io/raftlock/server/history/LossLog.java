@@ -53,7 +53,7 @@ public final class LossLog {
         } else if (!hasWarnedOfRateLimit) {
             hasWarnedOfRateLimit = true;
             LOG.warn(
-                    "more locks were lost in this minute than are logged: see raft-lock history --lost");
+                    "too many lost locks in this minute to log them all: see raft-lock history --lost");
         }
     }
 

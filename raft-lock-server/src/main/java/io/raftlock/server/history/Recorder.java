@@ -124,13 +124,13 @@ final class Recorder implements AutoCloseable {
         position = entry.position;
         term = entry.term;
         clockMillis = entry.clockMillis;
-        store(entry);
+        storeEndedHolds(entry);
         if (uncommittedChanges >= MAX_BATCH_CHANGES || store.isBatchFull()) {
             commit();
         }
     }
 
-    private void store(AppliedEntry entry) throws IOException {
+    private void storeEndedHolds(AppliedEntry entry) throws IOException {
         int omittedHolds = 0;
         for (HoldRecord hold : entry.endedHolds) {
             Space space = admission.admit(hold);
@@ -162,7 +162,7 @@ final class Recorder implements AutoCloseable {
 
     /** Writes what was recorded, and deletes the oldest holds of each space that is full. */
     void commit() throws IOException {
-        write();
+        writeBatch();
         for (Space space : Space.values()) {
             if (isFull(space)) {
                 evict(space, endedMillis -> isFull(space));
@@ -170,9 +170,9 @@ final class Recorder implements AutoCloseable {
         }
     }
 
-    /** Deletes the holds that ended before the given epoch time. */
+    /** Deletes the holds that ended before the given wall-clock time. */
     void expire(long beforeMillis) throws IOException {
-        write();
+        writeBatch();
         for (Space space : Space.values()) {
             evict(
                     space,
@@ -205,13 +205,13 @@ final class Recorder implements AutoCloseable {
                                 key.endedMillis(),
                                 0));
                 if (++uncommittedChanges >= MAX_BATCH_CHANGES || store.isBatchFull()) {
-                    write();
+                    writeBatch();
                 }
                 holds.advance();
                 key = holds.key();
             }
         }
-        write();
+        writeBatch();
     }
 
     /** Returns the id at which to start scanning a space, to avoid stepping over deleted holds. */
@@ -222,7 +222,7 @@ final class Recorder implements AutoCloseable {
                 : new HoldRecord.Id(deletionGap.lastPosition(), 0);
     }
 
-    private void write() throws IOException {
+    private void writeBatch() throws IOException {
         if (uncommittedChanges > 0) {
             uncommittedChanges = 0;
             List<Checkpoint.Usage> usage =

@@ -133,6 +133,7 @@ final class Search {
 
     /** Collects matching holds for one page, and returns the cursor for the next page. */
     private HoldRecord.Id scan(List<HoldStore.Cursor> cursors) throws IOException {
+        int maxHolds = request.most();
         long startNanos = System.nanoTime();
         for (HoldStore.Cursor cursor = HoldStore.newest(cursors);
                 cursor != null;
@@ -147,7 +148,7 @@ final class Search {
                 addIfMatching(recorder.clock().toEpoch(cursor.hold()));
             }
             cursor.advance();
-            boolean isFull = endedHoldCount >= request.most() || resultBytes > MAX_PAGE_BYTES;
+            boolean isFull = endedHoldCount >= maxHolds || resultBytes > MAX_PAGE_BYTES;
             if (isFull || System.nanoTime() - startNanos > MAX_PAGE_NANOS) {
                 return HoldStore.newest(cursors) == null ? HoldRecord.Id.START : key.id();
             }

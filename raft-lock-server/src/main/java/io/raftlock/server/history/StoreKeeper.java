@@ -80,7 +80,7 @@ final class StoreKeeper implements AutoCloseable {
             }
         }
         logOutage(failure.toString());
-        LOG.debug("the history failed", failure);
+        LOG.debug("cannot record or search the history", failure);
     }
 
     /** Logs the first cause of each outage. */

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Converts cluster times to epoch times. The cluster clock stops between leaders, so each term has
+ * Converts cluster times to wall-clock (Unix epoch) times. The cluster clock stops between leaders, so each term has
  * its own offset, which its leader announces in the log. The time at which a node applies an entry
  * plays no part. Owned by the history thread.
  */
