@@ -62,7 +62,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
             }
             return new PeerTrust(createTrustManager(store), CallerKind.CLIENTS);
         } catch (GeneralSecurityException | IOException impossible) {
-            throw new IllegalStateException("a key store in memory", impossible);
+            throw new IllegalStateException("cannot create an in-memory trust store", impossible);
         }
     }
 
@@ -86,7 +86,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
                 return trustManager;
             }
         }
-        throw new IllegalStateException("every JDK has an X509ExtendedTrustManager");
+        throw new IllegalStateException("this JDK has no X509ExtendedTrustManager");
     }
 
     /**
@@ -227,7 +227,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String keyType, Socket socket)
             throws CertificateException {
-        throw new CertificateException("connections have an SSLEngine");
+        throw new CertificateException("cannot be verified without an SSLEngine");
     }
 
     /**

@@ -119,7 +119,7 @@ public record PemFile(Path path) {
             } catch (InvalidKeySpecException wrongAlgorithm) {
                 // Try the next algorithm.
             } catch (GeneralSecurityException missing) {
-                throw new IllegalStateException("every JDK has " + algorithm, missing);
+                throw new IllegalStateException("this JDK does not support " + algorithm, missing);
             }
         }
         throw invalidFile(

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 final class AwaitedCalls {
     private @Nullable Entry newest;
 
-    /** One call. */
+    /** A list node for one pending call. */
     final class Entry {
         private final CallPromise<?> promise;
         private final Consumer<Throwable> onFailure;
@@ -43,7 +43,7 @@ final class AwaitedCalls {
         }
     }
 
-    /** Adds a call until its caller has been woken or has given up. */
+    /** Tracks a call until its caller has been woken or has given up. */
     Entry add(CallPromise<?> promise, Consumer<Throwable> onFailure) {
         Entry entry = new Entry(promise, onFailure);
         promise.afterSettling(entry::remove);

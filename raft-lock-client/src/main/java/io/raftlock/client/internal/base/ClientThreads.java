@@ -12,7 +12,7 @@ import java.security.PrivilegedAction;
 public final class ClientThreads {
     private ClientThreads() {}
 
-    /** Marks the client's own threads, as opposed to the application's. */
+    /** A marker interface for threads that the client owns, as opposed to application threads. */
     public interface Own {}
 
     private static final class Daemon extends Thread implements Own {

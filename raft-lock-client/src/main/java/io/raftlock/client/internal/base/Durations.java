@@ -57,7 +57,7 @@ public final class Durations {
     }
 
     /**
-     * Checks the lifetime of a latch or of a semaphore's resize, and converts it to milliseconds,
+     * Checks the lifetime of a latch or of a change to a semaphore's size, and converts it to milliseconds,
      * rounding up.
      */
     public static long lifetimeMillis(Duration lifetime) {

@@ -57,6 +57,7 @@ public final class LossWatcher {
         this.threadName = threadName;
     }
 
+    /** Returns the watcher that should run this watch. */
     public static LossWatcher of(Watch watch) {
         return watch.isUrgent() ? URGENT : SHARED;
     }
@@ -128,6 +129,7 @@ public final class LossWatcher {
             for (Watch watch : watches) {
                 nanos = Math.min(nanos, check(watch));
             }
+            // Clear any interrupt, or parking would return at once.
             boolean unused = Thread.interrupted();
             LockSupport.parkNanos(this, nanos);
         }

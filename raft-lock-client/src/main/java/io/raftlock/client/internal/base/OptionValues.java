@@ -42,7 +42,7 @@ public final class OptionValues implements Cloneable {
     public @Nullable HandOffLimit handOff;
 
     /**
-     * Whether the acquire is <em>patient</em>: expected to wait indefinitely, as an election
+     * Whether the acquire is expected to wait indefinitely, as an election
      * candidate does. Such a wait is neither measured nor logged as a long wait.
      */
     public boolean isPatient;
@@ -82,8 +82,8 @@ public final class OptionValues implements Cloneable {
     }
 
     /**
-     * Whether these options allow the client to cache the lock. The cluster does not see when each
-     * hold of a cached lock begins and ends.
+     * Whether these options allow the client to cache the lock. Options such as hold times rule out
+     * caching, because the cluster does not see when each hold of a cached lock begins and ends.
      */
     public boolean isCacheable() {
         return minHoldMillis == 0

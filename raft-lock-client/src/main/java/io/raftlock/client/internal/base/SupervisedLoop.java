@@ -162,7 +162,7 @@ public final class SupervisedLoop implements Loop {
         if (currentGeneration.hasFailed() && !isShutDown) {
             loop.execute(restartTask);
         }
-        return Long.MAX_VALUE;
+        return Long.MAX_VALUE; // Check again at the watcher's regular interval.
     }
 
     private void restartIfFailed() {
@@ -171,6 +171,7 @@ public final class SupervisedLoop implements Loop {
             return;
         }
         try {
+            // Throws OutOfMemoryError, which postpones the restart, if the heap is still full.
             byte[] unused = new byte[HEADROOM_BYTES];
             // Calls from now on, such as those of woken callers, belong to the next generation.
             List<AwaitedCalls.Entry> calls = awaitedCalls.all();

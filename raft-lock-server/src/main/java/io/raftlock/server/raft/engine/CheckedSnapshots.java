@@ -56,7 +56,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
 
     private final RaftOptions options;
 
-    private final Path draft;
+    private final Path draftDirectory;
 
     private long lastLogNanos = System.nanoTime() - LOG_INTERVAL.toNanos();
 
@@ -66,31 +66,31 @@ class CheckedSnapshots extends LocalSnapshotStorage {
     CheckedSnapshots(String uri, RaftOptions options) {
         super(uri, "", options);
         this.options = options;
-        this.draft = Path.of(uri, DRAFT);
+        this.draftDirectory = Path.of(uri, DRAFT);
     }
 
     /** Returns a writer for a snapshot of this node. */
     @Override
     public SnapshotWriter create() {
-        clearDraft();
+        deleteDraft();
         return new LocalWriter();
     }
 
     /** Returns a writer for a snapshot from the leader. */
     @Override
     public SnapshotWriter create(boolean fromEmpty) {
-        clearDraft();
+        deleteDraft();
         return new ReceivedWriter(latestCopier);
     }
 
     /**
      * Deletes any incomplete snapshot. If that fails, the writer fails too and reports the error.
      */
-    private void clearDraft() {
+    private void deleteDraft() {
         try {
-            TemporaryFolder.delete(draft);
+            TemporaryFolder.delete(draftDirectory);
         } catch (IOException failure) {
-            LOG.debug("{} cannot be cleared away", draft, failure);
+            LOG.debug("Cannot delete the incomplete snapshot {}", draftDirectory, failure);
         }
     }
 
@@ -129,7 +129,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
             return;
         }
         lastLogNanos = now;
-        if (failure instanceof DamagedSnapshotException && DiskFault.seenOn(draft) == null) {
+        if (failure instanceof DamagedSnapshotException && DiskFault.seenOn(draftDirectory) == null) {
             LOG.error(
                     "The snapshot that the leader sent is damaged ({}): this node keeps its own"
                             + " state and retries until it receives an intact one, at the latest when"
@@ -139,7 +139,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
             LOG.error(
                     "The snapshot that the leader sent could not be written ({}): this node keeps"
                             + " its own state and retries",
-                    DiskFault.reason(draft, failure));
+                    DiskFault.reason(draftDirectory, failure));
         }
     }
 
@@ -148,7 +148,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         private boolean isClosed;
 
         CheckedWriter() {
-            super(draft.toString(), CheckedSnapshots.this, options);
+            super(draftDirectory.toString(), CheckedSnapshots.this, options);
         }
 
         @Override
@@ -158,7 +158,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
 
         @Override
         public boolean sync() throws IOException {
-            Files.createDirectories(draft);
+            Files.createDirectories(draftDirectory);
             return super.sync();
         }
 
@@ -204,7 +204,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
 
         @Override
         public boolean addFile(String name, @Nullable Message meta) {
-            return (!name.equals(SnapshotFile.NAME) || isAccepted(draft.resolve(name)))
+            return (!name.equals(SnapshotFile.NAME) || isAccepted(draftDirectory.resolve(name)))
                     && super.addFile(name, meta);
         }
 

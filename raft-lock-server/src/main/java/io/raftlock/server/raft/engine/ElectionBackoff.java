@@ -33,7 +33,7 @@ public final class ElectionBackoff implements VoteStorage.Listener {
     private long lastTerm;
     private long lastCommitIndex = -1;
     private int failedTerms;
-    private long saveBeganMillis;
+    private long saveStartMillis;
 
     ElectionBackoff(Node node) {
         this.node = node;
@@ -49,7 +49,7 @@ public final class ElectionBackoff implements VoteStorage.Listener {
             lastCommitIndex = commitIndex;
             lastTerm = term;
         }
-        saveBeganMillis = Utils.monotonicMs();
+        saveStartMillis = Utils.monotonicMs();
         // Keep the timer from firing during the save.
         voteTimer().reset(MAX_TIMEOUT_MILLIS);
     }
@@ -60,7 +60,7 @@ public final class ElectionBackoff implements VoteStorage.Listener {
         long baseMillis = node.getOptions().getElectionTimeoutMs();
         long timeoutMillis = baseMillis << failedTerms;
         long allowanceMillis =
-                Math.min(MAX_ALLOWANCE_MILLIS, SAVES_PER_VOTER * (nowMillis - saveBeganMillis));
+                Math.min(MAX_ALLOWANCE_MILLIS, SAVES_PER_VOTER * (nowMillis - saveStartMillis));
         voteTimer().reset((int) Math.min(MAX_TIMEOUT_MILLIS, timeoutMillis + allowanceMillis));
         // If this node voted for another, make it wait for the extended timeout before starting its
         // own election. The winner's first heartbeat overwrites this timestamp.

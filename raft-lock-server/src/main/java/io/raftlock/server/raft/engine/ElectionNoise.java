@@ -36,6 +36,7 @@ public final class ElectionNoise {
                     "Fail to add a replicator",
                     "already destroyed, ignore error code");
 
+    /** Fragments of the warnings that a member is unreachable. */
     static final List<String> UNREACHABLE =
             List.of("channel init failed", "PreVote to {} error", "RequestVote to {} error");
 
@@ -43,7 +44,7 @@ public final class ElectionNoise {
      * The start of the error logged when a new leader fails to commit the first entry of its term.
      * It is noise if the reason is {@link #STEPPED_DOWN}.
      */
-    static final String TERM_NOT_BEGUN = "Fail to run ConfigurationChangeDone";
+    static final String FIRST_COMMIT_FAILED = "Fail to run ConfigurationChangeDone";
 
     static final String STEPPED_DOWN = "Leader stepped down";
 
@@ -62,7 +63,7 @@ public final class ElectionNoise {
             String logger, String message, Supplier<String> formattedMessage, long nowMillis) {
         return logger.startsWith(ENGINE_LOGGER_PREFIX)
                 && (containsAny(message, ROUTINE_WARNINGS)
-                        || (message.startsWith(TERM_NOT_BEGUN)
+                        || (message.startsWith(FIRST_COMMIT_FAILED)
                                 && formattedMessage.get().contains(STEPPED_DOWN))
                         || (containsAny(message, UNREACHABLE) && !isWarningDue(nowMillis)));
     }

@@ -126,7 +126,7 @@ public final class EngineElections implements ElectionControl {
                         return false;
                     }
                     Status reason = new Status(RaftError.ETRANSFERLEADERSHIP, "behind in applying");
-                    stepDown.invoke(node, leaderTerm, true, reason);
+                    stepDown.invoke(node, leaderTerm, /* wake up a successor */ true, reason);
                     return true;
                 });
     }

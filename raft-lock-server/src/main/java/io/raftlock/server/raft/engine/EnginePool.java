@@ -28,7 +28,7 @@ final class EnginePool extends ThreadPoolExecutor {
      * The class name prefix of the send task. It is a lambda, so it can be recognized only by the
      * name of its enclosing class, the engine's log manager.
      */
-    private static final String LOG_TASK =
+    private static final String SEND_TASK_PREFIX =
             "com.alipay.sofa.jraft.storage.impl.LogManagerImpl$$Lambda";
 
     /** The name prefix of the queue and thread on which the engine appends entries. */
@@ -49,7 +49,7 @@ final class EnginePool extends ThreadPoolExecutor {
 
     @Override
     public Future<?> submit(Runnable task) {
-        if (!isSendTask(task)) {
+        if (!shouldRunInline(task)) {
             return super.submit(task);
         }
         FutureTask<?> inline = new FutureTask<>(task, null);
@@ -62,9 +62,9 @@ final class EnginePool extends ThreadPoolExecutor {
         return inline;
     }
 
-    private static boolean isSendTask(Runnable task) {
+    private static boolean shouldRunInline(Runnable task) {
         return !IS_SENDING.get()
-                && task.getClass().getName().startsWith(LOG_TASK)
+                && task.getClass().getName().startsWith(SEND_TASK_PREFIX)
                 && InPlace.handledQueue().startsWith(APPENDING_QUEUE);
     }
 }

@@ -30,7 +30,7 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
 
     @Override
     public Timer getElectionTimer(boolean shared, String name) {
-        return new LeaderChecks(new SingleTimeout(super.getElectionTimer(shared, name)));
+        return new PreVoteRetryTimer(new SingleTimeout(super.getElectionTimer(shared, name)));
     }
 
     @Override
@@ -40,7 +40,7 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
 
     @Override
     public Timer getStepDownTimer(boolean shared, String name) {
-        return new QuorumChecks(
+        return new QuorumCheckTimer(
                 new SingleTimeout(super.getStepDownTimer(shared, name)), System::nanoTime);
     }
 
@@ -85,7 +85,7 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
     }
 
     /** Makes a follower without a leader retry its pre-vote more often than once per timeout. */
-    record LeaderChecks(Timer timer) implements Timer {
+    record PreVoteRetryTimer(Timer timer) implements Timer {
         static final int MAX_CHECKS_PER_TIMEOUT = 3;
 
         /**
@@ -113,7 +113,7 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
      * steps down if no majority has responded recently. But if the check comes late, this process
      * was paused, and the responses may still be unread, so the decision is left to the next check.
      */
-    record QuorumChecks(Timer timer, LongSupplier nanoTime) implements Timer {
+    record QuorumCheckTimer(Timer timer, LongSupplier nanoTime) implements Timer {
         static final Duration MAX_LATENESS = Duration.ofMillis(100);
 
         @Override

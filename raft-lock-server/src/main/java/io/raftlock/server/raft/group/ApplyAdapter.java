@@ -100,7 +100,7 @@ final class ApplyAdapter extends StateMachineAdapter {
     @Override
     public void onApply(Iterator entries) {
         if (failures.haveOccurred()) {
-            throw new IllegalStateException("nothing is applied after a failure");
+            throw new IllegalStateException("cannot apply entries after a fatal failure");
         }
         while (entries.hasNext()) {
             applyOne(entries);
@@ -181,7 +181,7 @@ final class ApplyAdapter extends StateMachineAdapter {
     public void onStartFollowing(LeaderChangeContext context) {
         leaderHint.setLeader(context.getLeaderId(), context.getTerm());
         metrics.leaderKnown(context.getTerm());
-        String leader = leaderHint.now().leaderId();
+        String leader = leaderHint.current().leaderId();
         if (!leader.isEmpty()) {
             listeners.notifyListeners(listener -> listener.leaderHeard(leader));
         }
@@ -249,7 +249,7 @@ final class ApplyAdapter extends StateMachineAdapter {
             SnapshotMeta metadata = reader.load();
             Invariant.check(
                     snapshot.appliedIndex() <= metadata.getLastIncludedIndex(),
-                    "a snapshot ends no later than the engine says");
+                    "a snapshot must not extend past the last index in its metadata");
             state.replace(snapshot);
             snapshots
                     .onLoaded()

@@ -25,8 +25,8 @@ import java.util.function.BooleanSupplier;
 final class DiskWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
 
-    static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
-    static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
+    static final Duration INITIAL_BACKOFF = Duration.ofSeconds(2);
+    static final Duration MAX_BACKOFF = Duration.ofMinutes(10);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
@@ -177,7 +177,7 @@ final class DiskWatch implements AutoCloseable {
     }
 
     private static Duration nextBackoff(Duration backoff) {
-        Duration doubledBackoff = backoff.isZero() ? FIRST_PAUSE : backoff.multipliedBy(2);
-        return doubledBackoff.compareTo(LONGEST_PAUSE) < 0 ? doubledBackoff : LONGEST_PAUSE;
+        Duration doubledBackoff = backoff.isZero() ? INITIAL_BACKOFF : backoff.multipliedBy(2);
+        return doubledBackoff.compareTo(MAX_BACKOFF) < 0 ? doubledBackoff : MAX_BACKOFF;
     }
 }

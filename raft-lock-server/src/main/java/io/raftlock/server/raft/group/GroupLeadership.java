@@ -113,10 +113,10 @@ final class GroupLeadership {
     }
 
     /** Returns this node's current role and term, and the leader that it knows of. */
-    Leadership now() {
+    Leadership current() {
         // Read in this order: a node publishes itself as the leader before it accepts proposals.
         boolean isLeader = isLeading();
-        LeaderHint.Hint leaderHint = hint.now();
+        LeaderHint.Hint leaderHint = hint.current();
         return new Leadership(role(isLeader), leaderHint.term(), isLeader, leaderHint.leaderId());
     }
 
@@ -134,7 +134,7 @@ final class GroupLeadership {
     }
 
     private boolean isLedByAnother() {
-        String leader = hint.now().leaderId();
+        String leader = hint.current().leaderId();
         return !leader.isEmpty() && !leader.equals(nodeId);
     }
 
@@ -192,6 +192,7 @@ final class GroupLeadership {
         thread.start();
     }
 
+    /** Performs a requested transfer. Returns why it failed, or empty on success. */
     private Optional<String> transferOnRequest(String memberId) {
         try {
             Node engine = node.get();
@@ -232,7 +233,7 @@ final class GroupLeadership {
         boolean isTransferred =
                 transfer.transferTo(
                         successor, engine, Polling.deadlineIn(LeadershipTransfer.TIMEOUT));
-        return isTransferred && hint.now().leaderId().equals(memberId)
+        return isTransferred && hint.current().leaderId().equals(memberId)
                 ? Optional.empty()
                 : Optional.of(
                         memberId + " did not take over in time: check its status, and try again");

@@ -99,6 +99,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
         DataDirectory directory = joiningNode.join(server, isStopped);
         hasJoined = true;
         if (joiningNode.registry().isSuperseded()) {
+            // This failure is permanent: restarting with the same data cannot succeed.
             throw StartErrors.forGood(StartErrors.superseded(settings));
         }
         return directory;

@@ -106,7 +106,7 @@ final class GroupProgress implements AutoCloseable {
      * can still direct clients to the leader.
      */
     Leadership leadership() {
-        Leadership localView = leadership.now();
+        Leadership localView = leadership.current();
         ProgressWatch currentWatch = watch;
         String reportedLeader =
                 currentWatch == null || localView.leading() ? "" : currentWatch.reportedLeader();
@@ -116,14 +116,14 @@ final class GroupProgress implements AutoCloseable {
     }
 
     /** Returns whether the cluster can currently grant locks, and which voters lag behind. */
-    Response.Progress now() {
+    Response.Progress current() {
         ProgressWatch currentWatch = watch;
         boolean hasLeader = leadership().isServing(settings.nodeId());
-        String obstacle = currentWatch == null ? "" : currentWatch.obstacle();
+        String outageReason = currentWatch == null ? "" : currentWatch.obstacle();
         return new Response.Progress(
-                obstacle.isEmpty() && !hasLeader
+                outageReason.isEmpty() && !hasLeader
                         ? settings.nodeId() + " knows of no leader"
-                        : obstacle,
+                        : outageReason,
                 state.graceLeftMillis(),
                 currentWatch == null ? List.of() : currentWatch.behind(),
                 state.appliedIndex());
@@ -182,7 +182,7 @@ final class GroupProgress implements AutoCloseable {
 
         @Override
         public String leaderId() {
-            return leadership.hint().now().leaderId();
+            return leadership.hint().current().leaderId();
         }
 
         @Override

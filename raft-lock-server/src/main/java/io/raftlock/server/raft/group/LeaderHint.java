@@ -35,8 +35,7 @@ final class LeaderHint {
         this.memberIdAt = memberIdAt;
     }
 
-    /** Returns the current hint. */
-    Hint now() {
+    Hint current() {
         Report lastReport = report;
         if (lastReport.isSelf) {
             return new Hint(nodeId, lastReport.term);

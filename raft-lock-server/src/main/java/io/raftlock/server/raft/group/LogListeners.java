@@ -29,7 +29,7 @@ final class LogListeners {
         try {
             listeners.forEach(event);
         } catch (RuntimeException failure) {
-            failures.report("the listener of the log failed", failure);
+            failures.report("a log listener failed", failure);
             throw failure;
         }
     }

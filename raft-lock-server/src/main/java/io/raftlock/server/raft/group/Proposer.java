@@ -80,8 +80,8 @@ final class Proposer {
     /** The term in which this node leads, or 0. */
     private volatile long leaderTerm;
 
-    /** The cluster clock; set before {@link #isStarted}. */
-    private LongSupplier stampMillis = () -> 0;
+    /** Returns the time in milliseconds. Set before {@link #isStarted}. */
+    private LongSupplier clusterClock = () -> 0;
 
     private volatile boolean isStarted;
     private volatile boolean isClosed;
@@ -127,7 +127,7 @@ final class Proposer {
      * @param clock the cluster clock, read once for each entry, by one thread at a time
      */
     void start(LongSupplier clock) {
-        stampMillis = clock;
+        clusterClock = clock;
         isStarted = true;
         alarm.start();
         appendOffered();
@@ -192,7 +192,7 @@ final class Proposer {
         // A safety net: the engine should report every entry that it drops, but an unreported entry
         // would stay in flight forever. No entry of an earlier term can be applied from now on, so
         // any that remain can be settled.
-        settleAll(term, "a later term has begun");
+        settleAsUnknown(term, "a later term has begun");
     }
 
     void leaderStopped() {
@@ -224,10 +224,10 @@ final class Proposer {
 
     /** Settles the entries that are left once the log is closed, as nothing else will. */
     void abandon() {
-        settleAll(Long.MAX_VALUE, "the node stopped");
+        settleAsUnknown(Long.MAX_VALUE, "the node stopped");
     }
 
-    private void settleAll(long beforeTerm, String reason) {
+    private void settleAsUnknown(long beforeTerm, String reason) {
         for (PendingEntry pending : inFlight) {
             if (pending.term() < beforeTerm) {
                 pending.settle(new Verdict.Unknown(reason));
@@ -360,7 +360,7 @@ final class Proposer {
             lastStampMillis = 0;
         }
         try {
-            lastStampMillis = Math.max(lastStampMillis, stampMillis.getAsLong());
+            lastStampMillis = Math.max(lastStampMillis, clusterClock.getAsLong());
         } catch (RuntimeException failure) {
             // A stopped clock only delays expiries, whereas a failed proposer would stop the
             // service.

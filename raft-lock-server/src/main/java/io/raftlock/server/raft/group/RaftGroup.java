@@ -166,16 +166,16 @@ public final class RaftGroup implements ReplicatedLog {
      *
      * @param listener receives the events of the log, possibly before this returns
      * @param observers see each entry that is applied, possibly before this returns
-     * @param stampMillis the cluster clock, read by one thread at a time while this node leads
+     * @param clusterClock the time in milliseconds, read by one thread at a time while this node leads
      * @throws NodeStartException if any step fails, in which case nothing is left open
      */
-    public void start(LogListener listener, List<EntryObserver> observers, LongSupplier stampMillis)
+    public void start(LogListener listener, List<EntryObserver> observers, LongSupplier clusterClock)
             throws NodeStartException {
         try {
             Engine.prepareStorage(settings.storage().directory());
             Joining joining =
                     members.open(
-                            new ChangedGroup(
+                            new MembershipAdapter(
                                     proposer, state, leadership, this::runningNode, this::view));
             TransportSettings transport =
                     TransportSettings.of(
@@ -196,7 +196,7 @@ public final class RaftGroup implements ReplicatedLog {
             DataDirectory directory = members.join(joining, rpcServer, () -> isStopped);
             RollbackMark rollbackMark = new RollbackMark(directory, settings.nodeId());
             rollbackMark.requireAbsent();
-            proposer.start(stampMillis);
+            proposer.start(clusterClock);
             Node newNode = NodeInternals.create(settings.cluster(), joining.self());
             node = newNode;
             CheckedStorage storage =
@@ -260,7 +260,7 @@ public final class RaftGroup implements ReplicatedLog {
             throw new NodeStartException(failure.what(), failure.cause());
         }
         if (!isUp) {
-            throw new IllegalStateException("the engine gives no reason");
+            throw new IllegalStateException("the engine reported no cause");
         }
     }
 
@@ -481,7 +481,7 @@ public final class RaftGroup implements ReplicatedLog {
 
     /** Returns whether the cluster can grant locks, as this node sees it. Never blocks. */
     public Response.Progress progress() {
-        return progress.now();
+        return progress.current();
     }
 
     @Override
@@ -517,6 +517,6 @@ public final class RaftGroup implements ReplicatedLog {
      * must not block the apply thread.
      */
     private void requestSnapshot() {
-        callbacks.execute(() -> takeSnapshot(ok -> LOG.debug("A snapshot was due: {}", ok)));
+        callbacks.execute(() -> takeSnapshot(ok -> LOG.debug("Requested snapshot taken: {}", ok)));
     }
 }

@@ -15,8 +15,8 @@ record FormatProcessor(PeerFormats formats, Introductions introductions)
     @Override
     public void handleRequest(RpcContext context, Message request) {
         context.sendResponse(
-                IntroductionText.answer(
-                        formats.own(), formats.upgradeLimit(), introductions.own()));
+                IntroductionText.encodeResponse(
+                        formats.newestFormat(), formats.upgradeLimit(), introductions.own()));
     }
 
     @Override

@@ -76,7 +76,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
             return;
         }
         if (request.type() == RaftMessage.FORMAT_REQUEST) {
-            checkIntroduction(IntroductionText.of(request.body()));
+            checkIntroduction(IntroductionText.decode(request.body()));
         } else if (!isIntroduced) {
             checkIntroduction(""); // Older versions send no introduction.
         }

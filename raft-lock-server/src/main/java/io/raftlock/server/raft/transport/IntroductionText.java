@@ -23,11 +23,11 @@ final class IntroductionText {
 
     private IntroductionText() {}
 
-    static Empty request(String text) {
+    static Empty encodeRequest(String text) {
         return Empty.newBuilder().setUnknownFields(field(text)).build();
     }
 
-    static Int32Value answer(int format, int formatLimit, String text) {
+    static Int32Value encodeResponse(int format, int formatLimit, String text) {
         UnknownFieldSet fields =
                 field(text).toBuilder().mergeVarintField(FORMAT_LIMIT_FIELD, formatLimit).build();
         return Int32Value.newBuilder().setValue(format).setUnknownFields(fields).build();
@@ -42,7 +42,7 @@ final class IntroductionText {
     }
 
     /** Returns the introduction in a request or a response, or an empty string. */
-    static String of(Message message) {
+    static String decode(Message message) {
         List<ByteString> values =
                 message.getUnknownFields().getField(INTRODUCTION_FIELD).getLengthDelimitedList();
         return values.isEmpty() ? "" : values.get(0).toStringUtf8();

@@ -129,7 +129,7 @@ final class NettyRpcClient implements RpcClient {
                 };
         try {
             link.call(
-                    IntroductionText.request(settings.introductions().own()),
+                    IntroductionText.encodeRequest(settings.introductions().own()),
                     onAnswer,
                     RECONNECT_MILLIS);
         } catch (RemotingException notSent) {
@@ -204,7 +204,7 @@ final class NettyRpcClient implements RpcClient {
             return CONNECTED;
         }
         if (peer.loop().inEventLoop()) {
-            throw new RemotingException("the event loop of " + endpoint + " cannot await it");
+            throw new RemotingException("cannot wait for " + endpoint + " on its event loop");
         }
         return await(peer, (Message) request, timeoutMillis);
     }
@@ -241,7 +241,7 @@ final class NettyRpcClient implements RpcClient {
         checkOpen();
         Message message = (Message) request;
         if (settings.replication().suppresses(message)) {
-            throw new RemotingException("this node gives way to another leader");
+            throw new RemotingException("this node has withdrawn from leadership");
         }
         if (!(message instanceof RequestVoteRequest vote)) {
             replicate(endpoint, message, callback, timeoutMillis);

@@ -90,12 +90,12 @@ final class OutboundCall {
     }
 
     void frameWritten() {
-        window.frameSent(frameBytes);
+        window.releaseBytes(frameBytes);
     }
 
     void dropFrame() {
         frame.release();
-        window.frameSent(frameBytes);
+        window.releaseBytes(frameBytes);
     }
 
     /**
@@ -148,7 +148,7 @@ final class OutboundCall {
         try {
             callback.complete(answer, failure);
         } catch (RuntimeException e) {
-            LOG.error("The caller of {} {} failed", type, id, e);
+            LOG.error("The callback of {} {} failed", type, id, e);
         }
     }
 }

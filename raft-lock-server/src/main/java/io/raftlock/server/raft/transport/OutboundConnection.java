@@ -87,7 +87,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         String introduction = introductions.own();
         if (!introduction.isEmpty()) {
             refusalReason = "it has not introduced itself";
-            Frame frame = Frame.of(INTRODUCTION_CALL_ID, IntroductionText.request(introduction));
+            Frame frame = Frame.of(INTRODUCTION_CALL_ID, IntroductionText.encodeRequest(introduction));
             writer.send(frame.encode(channel.alloc()), () -> {});
         }
     }
@@ -177,7 +177,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
                 || answer.type() == RaftMessage.FORMAT_RESPONSE) {
             refusalReason = IntroductionText.refusalIn(answer.body());
             if (refusalReason == null) {
-                refusalReason = introductions.checkPeer(IntroductionText.of(answer.body()));
+                refusalReason = introductions.checkPeer(IntroductionText.decode(answer.body()));
             }
         }
         OutboundCall call = take(answer.callId());
@@ -193,7 +193,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         } else if (answer.type().isResponseTo(call.type())) {
             call.succeed(answer.body());
         } else {
-            call.fail(new RemotingException(answer.type() + " came for a " + call.type()));
+            call.fail(new RemotingException(answer.type() + " is not a response to " + call.type()));
             Sockets.close(channel);
         }
     }

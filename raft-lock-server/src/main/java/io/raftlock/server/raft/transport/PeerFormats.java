@@ -48,7 +48,7 @@ public final class PeerFormats {
     }
 
     /** Returns the newest format that this node reads. */
-    int own() {
+    int newestFormat() {
         return newestFormat;
     }
 

@@ -119,7 +119,7 @@ final class PeerLink {
         }
         Promise<OutboundConnection> attempt = currentOrNewAttempt();
         if (!attempt.isDone() && loop.inEventLoop()) {
-            throw new RemotingException("the event loop of " + link.peer() + " cannot await it");
+            throw new RemotingException("cannot wait for " + link.peer() + " on its event loop");
         }
         if (!attempt.await(timeoutMillis)) {
             throw new InvokeTimeoutException(

@@ -38,7 +38,8 @@ final class SendWindow {
         bytes.addAndGet(frameBytes);
     }
 
-    void frameSent(int frameBytes) {
+    /** Stops counting a frame that was written or dropped. */
+    void releaseBytes(int frameBytes) {
         bytes.addAndGet(-frameBytes);
     }
 

@@ -31,6 +31,7 @@ public interface TransportSecurity {
 
                 @Override
                 public SocketWriter writer(Channel channel) {
+                    // With nothing to encrypt, writes can bypass the pipeline.
                     return SocketWriter.past(channel);
                 }
             };

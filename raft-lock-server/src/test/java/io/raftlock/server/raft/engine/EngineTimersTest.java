@@ -101,14 +101,14 @@ class EngineTimersTest {
     @Test
     void theLeaderIsCheckedThreeTimesPerElectionTimeout() {
         ManualTimer timer = new ManualTimer();
-        new EngineTimers.LeaderChecks(timer).newTimeout(at -> {}, 900, TimeUnit.MILLISECONDS);
+        new EngineTimers.PreVoteRetryTimer(timer).newTimeout(at -> {}, 900, TimeUnit.MILLISECONDS);
         assertThat(timer.waiting).singleElement().returns(Duration.ofMillis(300), w -> w.delay);
     }
 
     @Test
     void aShortElectionTimeoutLeavesOtherCandidatesTimeBetweenRetries() {
         ManualTimer timer = new ManualTimer();
-        new EngineTimers.LeaderChecks(timer).newTimeout(at -> {}, 300, TimeUnit.MILLISECONDS);
+        new EngineTimers.PreVoteRetryTimer(timer).newTimeout(at -> {}, 300, TimeUnit.MILLISECONDS);
         assertThat(timer.waiting).singleElement().returns(Duration.ofMillis(300), w -> w.delay);
     }
 
@@ -158,7 +158,7 @@ class EngineTimersTest {
         ManualTimer timer = new ManualTimer();
         AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 1_000);
         AtomicInteger checks = new AtomicInteger();
-        Timer followers = new EngineTimers.QuorumChecks(timer, nanos::get);
+        Timer followers = new EngineTimers.QuorumCheckTimer(timer, nanos::get);
         followers.newTimeout(at -> checks.incrementAndGet(), 400, TimeUnit.MILLISECONDS);
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(900));
         timer.waiting.get(0).expire();

@@ -112,7 +112,7 @@ class JRaftInternalsTest {
                 .as("ElectionNoise")
                 .contains(ElectionNoise.ROUTINE_WARNINGS)
                 .contains(ElectionNoise.UNREACHABLE)
-                .contains(ElectionNoise.TERM_NOT_BEGUN, ElectionNoise.STEPPED_DOWN);
+                .contains(ElectionNoise.FIRST_COMMIT_FAILED, ElectionNoise.STEPPED_DOWN);
     }
 
     private static String constants(Class<?> type) throws IOException {

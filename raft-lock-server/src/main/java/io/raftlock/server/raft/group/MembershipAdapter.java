@@ -17,15 +17,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The Raft group whose members the {@link MembershipChanger} changes. Thread-safe. */
-record ChangedGroup(
+/** Gives the {@link MembershipChanger} access to the Raft group. Thread-safe. */
+record MembershipAdapter(
         Proposer proposer,
         ReplicatedState state,
         GroupLeadership leadership,
         Supplier<Node> runningNode,
         Supplier<Response.ClusterView> view)
         implements MembershipChanger.Group {
-    private static final Logger LOG = LoggerFactory.getLogger(ChangedGroup.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipAdapter.class);
 
     @Override
     public long leaderTerm() {
