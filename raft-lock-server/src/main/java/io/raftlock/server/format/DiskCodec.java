@@ -88,7 +88,8 @@ final class DiskCodec extends RecordCodec<FieldReader, FieldWriter, IOException>
 
     private void writeQuota(FieldWriter out, Quota quota) throws IOException {
         writeFirst(out, quota, 3);
-        out.writeLong(quota.most());
+        int limit = quota.most();
+        out.writeLong(limit);
     }
 
     private Quota readQuota(FieldReader in) throws IOException {

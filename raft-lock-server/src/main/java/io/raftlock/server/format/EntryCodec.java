@@ -61,18 +61,18 @@ public final class EntryCodec {
             out.writeShort(0); // Placeholder for the length.
             CommandCodec.write(out, command);
         } catch (IOException impossible) {
-            throw new UncheckedIOException("in memory", impossible);
+            throw new UncheckedIOException("an in-memory write failed", impossible);
         }
         byte[] bytes = out.toBytes();
         int length = bytes.length - COMMAND_HEADER_BYTES;
-        Invariant.check(length <= 0xFFFF, "a command's length fits its field");
+        Invariant.check(length <= 0xFFFF, "a command's length must fit in two bytes");
         return ByteBuffer.wrap(bytes).putShort(Byte.BYTES, (short) length).array();
     }
 
     /** Joins encoded commands into an entry, stamped with the cluster time {@code stampMillis}. */
     public static byte[] join(int format, long stampMillis, List<byte[]> commands) {
-        Invariant.check(stampMillis >= 0, "a stamp is not negative");
-        Invariant.check(commands.size() <= LogPosition.MAX_BATCH, "an entry's batch is bounded");
+        Invariant.check(stampMillis >= 0, "a timestamp must not be negative");
+        Invariant.check(commands.size() <= LogPosition.MAX_BATCH, "a batch must not exceed MAX_BATCH");
         int length = HEADER_BYTES;
         for (byte[] command : commands) {
             length += command.length;

@@ -62,7 +62,7 @@ final class FieldReader {
     int readCount() throws IOException {
         int count = require(Integer.BYTES).getInt();
         if (count < 0) {
-            throw new UnreadableException("a count of " + count);
+            throw new UnreadableException("negative count: " + count);
         }
         return count;
     }

@@ -67,7 +67,7 @@ final class LockRecordCodec {
      * Counts an occurrence of a lock set, and returns the claim from its first record; null if no
      * earlier record contains the set.
      */
-    private @Nullable Claim takeKnown(ClaimId claimId) {
+    private @Nullable Claim trackSet(ClaimId claimId) {
         PendingSet known = pendingSets.remove(claimId);
         if (known != null && known.recordsLeft() > 1) {
             pendingSets.put(claimId, new PendingSet(known.claim(), known.recordsLeft() - 1));
@@ -79,12 +79,12 @@ final class LockRecordCodec {
      * Counts an occurrence of a claim, and returns the earlier instance if the claim is a lock set
      * from an earlier record; otherwise null.
      */
-    private @Nullable Claim takeKnown(Claim claim) {
+    private @Nullable Claim trackSet(Claim claim) {
         if (!claim.lock().isSet()) {
             return null;
         }
         ClaimId claimId = new ClaimId(claim.session(), claim.number());
-        Claim known = takeKnown(claimId);
+        Claim known = trackSet(claimId);
         if (known == null) {
             pendingSets.put(claimId, new PendingSet(claim, claim.lock().terms().others().size()));
         }
@@ -98,7 +98,7 @@ final class LockRecordCodec {
         if (isFormatAtLeast(Snapshot.KINDS_FORMAT)) {
             out.writeInt(lock.holds().size());
         } else {
-            Invariant.check(lock.holds().size() == 1, "shared holds come with later formats");
+            Invariant.check(lock.holds().size() == 1, "shared holds require a newer format");
         }
         for (Grant hold : lock.holds()) {
             writeHold(out, lock.name(), hold);
@@ -119,7 +119,7 @@ final class LockRecordCodec {
         if (isFormatAtLeast(Snapshot.KINDS_FORMAT)) {
             out.writeLong(hold.sinceMillis());
         } else {
-            Invariant.check(hold.sinceMillis() == 0, "times of grants come with later formats");
+            Invariant.check(hold.sinceMillis() == 0, "grant times require a newer format");
         }
         out.writeLong(hold.deadlineMillis());
         if (hold.claim().lock().terms().isCached()) {
@@ -129,7 +129,7 @@ final class LockRecordCodec {
         if (isFormatAtLeast(Snapshot.LIFETIMES_FORMAT)) {
             writeHandover(out, lock, hold.handover());
         } else {
-            Invariant.check(hold.handover() == null, "handovers come with later formats");
+            Invariant.check(hold.handover() == null, "handovers require a newer format");
         }
     }
 
@@ -156,12 +156,12 @@ final class LockRecordCodec {
 
     private void writeClaim(FieldWriter out, LockName lock, Claim claim) throws IOException {
         LockRequest request = claim.lock();
-        Invariant.check(request.names().contains(lock), "a claim is for its lock");
+        Invariant.check(request.names().contains(lock), "a claim must name its lock");
         Invariant.check(
                 isFormatAtLeast(Snapshot.RECALLS_FORMAT) || !request.terms().hasCaching(),
-                "cached locks come with later formats");
+                "cached locks require a newer format");
         boolean isAlreadyWritten =
-                isFormatAtLeast(Snapshot.LIFETIMES_FORMAT) && takeKnown(claim) != null;
+                isFormatAtLeast(Snapshot.LIFETIMES_FORMAT) && trackSet(claim) != null;
         if (isAlreadyWritten) {
             out.writeByte(SET_BACK_REFERENCE);
         } else if (isFormatAtLeast(Snapshot.KINDS_FORMAT)) {
@@ -173,7 +173,7 @@ final class LockRecordCodec {
             Invariant.check(
                     request.mode().equals(LockMode.MUTEX)
                             && request.terms().equals(AcquireTerms.NONE),
-                    "options of an acquire come with later formats");
+                    "acquire options require a newer format");
         }
         out.writeLong(claim.session().value());
         out.writeLong(claim.number());
@@ -202,7 +202,7 @@ final class LockRecordCodec {
                 firstRequest.names().stream()
                         .filter(name::equals)
                         .findFirst()
-                        .orElseThrow(() -> new UnreadableException("a claim for another lock"));
+                        .orElseThrow(() -> new UnreadableException("a lock's record contains another lock's claim"));
         boolean hasLimit =
                 isFormatAtLeast(Snapshot.LIFETIMES_FORMAT)
                         && firstRequest.mode().kind() == LockMode.Kind.SEMAPHORE;
@@ -245,9 +245,9 @@ final class LockRecordCodec {
     private Claim readClaim(FieldReader in, LockName lock) throws IOException {
         int flags = isFormatAtLeast(Snapshot.KINDS_FORMAT) ? in.readByte() : 0;
         if (flags == SET_BACK_REFERENCE && isFormatAtLeast(Snapshot.LIFETIMES_FORMAT)) {
-            Claim known = takeKnown(new ClaimId(in.readSession(), in.readLong()));
+            Claim known = trackSet(new ClaimId(in.readSession(), in.readLong()));
             if (known == null) {
-                throw new UnreadableException("a set that no earlier lock has");
+                throw new UnreadableException("back reference to an unknown lock set");
             }
             return known;
         }
@@ -265,7 +265,7 @@ final class LockRecordCodec {
                                 options.mode(),
                                 options.terms()),
                         options.extras());
-        Claim known = takeKnown(claim);
+        Claim known = trackSet(claim);
         return known == null ? claim : known;
     }
 }

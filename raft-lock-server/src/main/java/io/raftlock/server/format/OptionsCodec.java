@@ -114,7 +114,7 @@ final class OptionsCodec {
         }
         if (extras.isEmpty()) {
             // Older nodes reject the EXTRAS flag even with no terms, and all nodes must agree.
-            throw new UnreadableException("an acquire announces extras and has none");
+            throw new UnreadableException("an acquire has the EXTRAS flag but no extra terms");
         }
         return extras;
     }

@@ -61,7 +61,7 @@ public final class SnapshotCodec {
         } else {
             Invariant.check(
                     !snapshot.membership().isKnown() && snapshot.graceEndMillis() == 0,
-                    "the membership and the grace period come with later formats");
+                    "the membership and the grace period require a newer format");
         }
         writeSessionlessState(out, snapshot);
         for (SessionRecord session : snapshot.sessions()) {
@@ -162,7 +162,7 @@ public final class SnapshotCodec {
             throws IOException {
         Invariant.check(
                 hasRecallsAndQuotas(snapshot.format()) || snapshot.quotas().isEmpty(),
-                "quotas come with later formats");
+                "quotas require a newer format");
         if (hasLockKindsAndUsers(snapshot.format())) {
             out.writeInt(snapshot.users().size());
             for (User user : snapshot.users()) {
@@ -187,7 +187,7 @@ public final class SnapshotCodec {
                     snapshot.users().isEmpty()
                             && snapshot.limits().isEmpty()
                             && snapshot.latches().isEmpty(),
-                    "users, limits and latches come with later formats");
+                    "users, limits and latches require a newer format");
         }
     }
 
@@ -200,14 +200,14 @@ public final class SnapshotCodec {
         if (hasLockKindsAndUsers(format)) {
             out.writeLong(session.user());
         } else {
-            Invariant.check(session.user() == User.ANYONE.id(), "users come with later formats");
+            Invariant.check(session.user() == User.ANYONE.id(), "users require a newer format");
         }
         out.writeLong(session.lastCommand());
         if (hasTtlCheckpoints(format)) {
             out.writeLong(session.deadlineMillis());
         } else {
             Invariant.check(
-                    session.deadlineMillis() == 0, "TTL checkpoints come with later formats");
+                    session.deadlineMillis() == 0, "TTL checkpoints require a newer format");
         }
         out.writeLong(session.answeredUpTo());
         out.writeInt(session.answers().size());
@@ -221,7 +221,7 @@ public final class SnapshotCodec {
                 DISK.write(out, recall);
             }
         } else {
-            Invariant.check(session.recalls().isEmpty(), "recalls come with later formats");
+            Invariant.check(session.recalls().isEmpty(), "recalls require a newer format");
         }
     }
 

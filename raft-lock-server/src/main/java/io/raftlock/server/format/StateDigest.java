@@ -23,7 +23,7 @@ public final class StateDigest {
             SnapshotCodec.write(
                     snapshot, new DigestOutputStream(OutputStream.nullOutputStream(), sha256));
         } catch (IOException impossible) {
-            throw new UncheckedIOException("writing to nowhere", impossible);
+            throw new UncheckedIOException("writing to a null stream failed", impossible);
         }
         return HexFormat.of().formatHex(sha256.digest(), 0, DIGEST_BYTES);
     }

@@ -59,19 +59,23 @@ final class StoredCodec {
             out.writeLong(deadlineMillis);
         } else {
             Invariant.check(
-                    client.isEmpty() && deadlineMillis == 0, "lifetimes come with later formats");
+                    client.isEmpty() && deadlineMillis == 0, "lifetimes require a newer format");
         }
     }
 
     /**
-     * Writes the work that is carried over to later entries: the locks that still have waiters to
-     * admit, the state of lock sets that other acquires have bypassed, and the progress of the
-     * review of free locks that waiting sets block.
+     * Writes the work that is carried over to later entries:
+     *
+     * <ul>
+     *   <li>the locks that still have waiters to admit;
+     *   <li>the state of lock sets that other acquires have bypassed;
+     *   <li>the progress of the scan for locks that are free but blocked by a waiting set.
+     * </ul>
      */
     static void write(FieldWriter out, int format, Deferred deferred) throws IOException {
         if (!hasLifetimes(format)) {
             Invariant.check(
-                    deferred.equals(Deferred.NONE), "deferred work comes with later formats");
+                    deferred.equals(Deferred.NONE), "deferred work requires a newer format");
             return;
         }
         out.writeInt(deferred.admissions().size());

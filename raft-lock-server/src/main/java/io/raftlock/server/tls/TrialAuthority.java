@@ -176,7 +176,7 @@ public final class TrialAuthority {
                     CertificateFactory.getInstance("X.509")
                             .generateCertificate(new ByteArrayInputStream(certificateDer));
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every JDK signs with ECDSA", impossible);
+            throw new IllegalStateException("cannot sign the certificate with ECDSA", impossible);
         }
     }
 
@@ -186,7 +186,7 @@ public final class TrialAuthority {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every JDK has this curve", impossible);
+            throw new IllegalStateException("the secp256r1 curve is unavailable", impossible);
         }
     }
 
@@ -195,7 +195,7 @@ public final class TrialAuthority {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
             return Arrays.copyOf(digest, KEY_ID_BYTES);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
+            throw new IllegalStateException("SHA-256 is unavailable", impossible);
         }
     }
 
@@ -207,7 +207,7 @@ public final class TrialAuthority {
                 pem.append(pem("CERTIFICATE", each.getEncoded()));
             }
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("the certificate was read from bytes", impossible);
+            throw new IllegalStateException("cannot encode the certificate", impossible);
         }
         return pem.toString();
     }

@@ -23,7 +23,7 @@ public enum CostBug {
             "private final Rules rules;",
             "private final Rules rules; private WorkBudget.Search unbounded() { WorkBudget own = new WorkBudget(Capacity.STANDARD, rules); own.beginEntry(); return own.search(); }"),
     A_SET_IS_WRITTEN_FOR_EACH_LOCK(
-            "format/LockRecordCodec", "&& takeKnown(claim) != null", "&& false"),
+            "format/LockRecordCodec", "&& trackSet(claim) != null", "&& false"),
     A_SET_IS_LOADED_FOR_EACH_LOCK(
             "format/LockRecordCodec", "return known == null ? claim : known;", "return claim;"),
     HEAP_GROWS_FASTER_THAN_CLAIMS(

@@ -155,8 +155,8 @@ public enum Mutation {
 
     A_LEASE_IS_COUNTED_FROM_THE_ANSWER(
             "client/internal/session/Lease",
-            "long wanted = notExpired(sentNanos",
-            "long wanted = notExpired(nowNanos"),
+            "long wanted = avoidSentinel(sentNanos",
+            "long wanted = avoidSentinel(nowNanos"),
     A_MAX_HOLD_IS_COUNTED_FROM_THE_ANSWER(
             "client/internal/session/SessionHolds", "call.firstSentNanos()", "loop.nanoTime()"),
     AN_EXTENSION_SHORTENS_A_HOLD_ONLY_WHEN_IT_IS_ANSWERED(

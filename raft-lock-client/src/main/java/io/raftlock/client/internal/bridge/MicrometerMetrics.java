@@ -214,7 +214,7 @@ public final class MicrometerMetrics implements ClientMetrics {
             Optional.ofNullable(lockMeters == null ? addMeters(tag) : lockMeters).ifPresent(change);
         } catch (RuntimeException | Error thrown) {
             if (hasWarned.compareAndSet(false, true)) {
-                LOG.warn("the lock \"{}\" has no meters", lock.name(), thrown);
+                LOG.warn("could not record metrics for the lock \"{}\"", lock.name(), thrown);
             }
         }
     }

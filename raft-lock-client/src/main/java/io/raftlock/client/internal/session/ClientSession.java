@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
 public final class ClientSession implements Lender, NumberedRequest.Session {
     private final Loop loop;
 
-    /** The client's life between two internal failures. The session ends with it. */
+    /** The loop's current run. An internal failure ends that run, and this session with it. */
     private final SupervisedLoop.Generation generation;
 
     private final InternalLimits limits;
@@ -202,10 +202,10 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return asyncReleases.isOutstanding(call.precedingRelease(), call.lock().names());
     }
 
-    /** Adds a call that waits in this client, and is not sent. */
+    /** Binds a call that waits in {@link LocalQueues} to this session, without sending it. */
     void joinLocally(AcquireCall call) {
         call.join(this);
-        call.follow(asyncReleases.latestSequence(), false);
+        call.follow(asyncReleases.latestSequence(), /* asTry= */ false);
     }
 
     boolean isAttached() {
@@ -345,6 +345,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return updates;
     }
 
+    /** Warns about holds that the application can no longer release. */
     void warnOfAbandoned() {
         holds.warnOfAbandoned();
     }
@@ -397,7 +398,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         sender.detached();
         List<AcquireCall> queuedLocally = cache().queues().end();
         cache().evictAll();
-        // First, so that an upgrade fails with the loss of its read hold.
+        // End the holds before the acquires, so that an upgrade reports the loss of its read hold.
         holds.loseAll(reason);
         List<NumberedRequest> pendingRequests = sender.unanswered();
         pendingRequests.addAll(sender.takeUnsentUrgent());

@@ -57,7 +57,7 @@ final class ConnectionWatch {
      *
      * @param sendQuery sends a query, and repeats it until a leader responds
      */
-    void askForLeader(Consumer<DescribeCalls.DescribeCall<?>> sendQuery) {
+    void probeForLeader(Consumer<DescribeCalls.DescribeCall<?>> sendQuery) {
         if (isServiceInterrupted && !isProbing && !isClosed) {
             isProbing = true;
             sendQuery.accept(DescribeCalls.ping(CallPromise.withCallback(this::onProbeResponse)));

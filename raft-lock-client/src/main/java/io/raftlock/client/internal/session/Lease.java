@@ -30,7 +30,7 @@ final class Lease {
     Lease(long ttlNanos, long sentNanos) {
         lengthNanos = ttlNanos - ttlNanos / DRIFT_DIVISOR - MARGIN_NANOS;
         suspectAfterNanos = ttlNanos / SUSPECT_DIVISOR;
-        endNanos = new AtomicLong(notExpired(sentNanos + lengthNanos));
+        endNanos = new AtomicLong(avoidSentinel(sentNanos + lengthNanos));
     }
 
     boolean isLive(long nowNanos) {
@@ -54,7 +54,7 @@ final class Lease {
         if (!isLive(nowNanos)) {
             return;
         }
-        long wanted = notExpired(sentNanos + lengthNanos);
+        long wanted = avoidSentinel(sentNanos + lengthNanos);
         long current = endNanos.get();
         while (current != EXPIRED
                 && wanted - current > 0
@@ -81,8 +81,8 @@ final class Lease {
         return Math.max(0, leftNanos(nowNanos) - (lengthNanos - suspectAfterNanos));
     }
 
-    /** Returns the time, adjusted if it happens to equal the {@link #EXPIRED} marker. */
-    private static long notExpired(long nanos) {
+    /** Returns the time, adjusted if it happens to equal the {@link #EXPIRED} sentinel. */
+    private static long avoidSentinel(long nanos) {
         return nanos == EXPIRED ? nanos + 1 : nanos;
     }
 }

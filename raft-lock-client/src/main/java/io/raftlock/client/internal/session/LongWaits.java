@@ -106,6 +106,7 @@ final class LongWaits {
                                                         + "; "
                                                         + describeHolders(lock)));
             } catch (LockRefusedException tooOld) {
+                // Older clusters do not support the details query, so ask only for the holder.
                 describeCalls.start(DescribeCalls.holder(call.name(), holder));
             }
         }

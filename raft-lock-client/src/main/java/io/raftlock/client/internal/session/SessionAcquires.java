@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
-/** The acquires of a session, until each holds its lock or has ended. Owned by the loop. */
+/** Tracks a session's acquires until they are granted or end. Owned by the loop. */
 final class SessionAcquires {
     /**
      * The limit on resubmitting an acquire under a new number. An acquire may be refused as
@@ -113,7 +113,7 @@ final class SessionAcquires {
     }
 
     private void deferUntilReleasesFinish(AcquireCall call) {
-        call.follow(0, false);
+        call.follow(/* release= */ 0, /* asTry= */ false);
         delayedCalls.add(call);
         asyncReleases.afterOutstanding(call, () -> sendDelayed(call));
     }

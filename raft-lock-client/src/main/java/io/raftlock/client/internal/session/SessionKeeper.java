@@ -271,7 +271,7 @@ public final class SessionKeeper
             opener.start(current);
         } else {
             owner.served();
-            connectionWatch.askForLeader(describeCalls::start);
+            connectionWatch.probeForLeader(describeCalls::start);
         }
     }
 
@@ -376,7 +376,7 @@ public final class SessionKeeper
         events.lost(reason);
         endingSession = null;
         if (reason == LossReason.LEASE_RAN_OUT) {
-            closer.close(current, true);
+            closer.close(current, /* hasLeaseRunOut= */ true);
         }
 
         leftovers.unsent().forEach(owner::resubmit);
@@ -384,11 +384,11 @@ public final class SessionKeeper
             ClientSession unused = newSession();
         } else if (session == null && link.isUp()) {
             owner.served();
-            connectionWatch.askForLeader(describeCalls::start);
+            connectionWatch.probeForLeader(describeCalls::start);
         }
     }
 
-    /** Treats the session's lease as run out. */
+    /** Ends the open session, if any, as though its lease had expired. */
     public void giveUpLease() {
         ClientSession current = session;
         if (current != null && current.id().isPresent()) {
@@ -437,7 +437,7 @@ public final class SessionKeeper
                     current.end(LossReason.CLIENT_CLOSED, "", Errors::closed);
             leftovers.unsent().forEach(call -> call.fail(Errors::closed));
             releases = leftovers.releases();
-            closer.close(current, false);
+            closer.close(current, /* hasLeaseRunOut= */ false);
         }
         closer.finish(releases, afterwards);
     }

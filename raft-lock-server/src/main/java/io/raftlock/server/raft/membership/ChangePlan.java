@@ -152,10 +152,10 @@ sealed interface ChangePlan {
                     "another change is under way (%s): wait until it is done"
                             .formatted(describe(current.steps())));
         }
-        String objection = objectionToRemoval(current, id, aliveIds);
-        return objection == null
+        String refusalReason = reasonToRefuseRemoval(current, id, aliveIds);
+        return refusalReason == null
                 ? new Next(withStepsPrepended(current, List.of(new MembershipStep.Remove(id))))
-                : new Refusal(objection);
+                : new Refusal(refusalReason);
     }
 
     /**
@@ -265,21 +265,21 @@ sealed interface ChangePlan {
     /** Plans to remove a voter and add it back with a different disk or address. */
     private static ChangePlan removeAndAdd(
             Membership current, MemberRecord oldMember, MemberRecord next, Set<String> aliveIds) {
-        String objection = objectionToRemoval(current, oldMember.id(), aliveIds);
-        if (objection == null) {
-            objection = addressConflict(current, next.addresses());
+        String refusalReason = reasonToRefuseRemoval(current, oldMember.id(), aliveIds);
+        if (refusalReason == null) {
+            refusalReason = addressConflict(current, next.addresses());
         }
-        return objection == null
+        return refusalReason == null
                 ? new Next(
                         withStepsPrepended(
                                 current,
                                 List.of(
                                         new MembershipStep.Remove(oldMember.id()),
                                         new MembershipStep.Add(next))))
-                : new Refusal(objection);
+                : new Refusal(refusalReason);
     }
 
-    private static @Nullable String objectionToRemoval(
+    private static @Nullable String reasonToRefuseRemoval(
             Membership current, String id, Set<String> aliveIds) {
         if (current.voter(id).isEmpty()) {
             return unknownMemberMessage(current, id);

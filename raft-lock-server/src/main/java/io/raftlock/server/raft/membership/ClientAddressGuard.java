@@ -79,7 +79,7 @@ final class ClientAddressGuard {
      * Returns a reason to refuse the update if no voter would be fit to lead afterwards. A voter is
      * fit to lead if it is reachable and has no address mismatch.
      */
-    static Optional<String> objectionToUpdate(
+    static Optional<String> reasonToRefuseUpdate(
             List<MemberView> members, MemberAddresses newAddresses) {
         if (new ClusterHealth(members).voters() < 2
                 || !eligibleLeaders(members, newAddresses.id()).isEmpty()) {

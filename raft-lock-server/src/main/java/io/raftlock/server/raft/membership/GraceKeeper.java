@@ -81,7 +81,7 @@ public final class GraceKeeper {
                 () -> {
                     if (log.isLeading() && isInGracePeriod()) {
                         restartGracePeriod();
-                        warn(nodeId);
+                        warnAboutPredecessor(nodeId);
                     }
                 });
     }
@@ -116,7 +116,7 @@ public final class GraceKeeper {
         registry.raiseEpoch(log.read(LockStateMachine::epochBase));
     }
 
-    private synchronized void warn(String nodeId) {
+    private synchronized void warnAboutPredecessor(String nodeId) {
         if (System.nanoTime() - lastLogNanos >= LOG_INTERVAL_NANOS) {
             lastLogNanos = System.nanoTime();
             LOG.warn(

@@ -287,10 +287,10 @@ public final class Joining {
      * until it hears from the leader.
      */
     public Configuration firstMembers() {
-        Enrollment now = registry.enrollment();
-        return now.version() > 0
+        Enrollment enrollment = registry.enrollment();
+        return enrollment.version() > 0
                 ? new Configuration()
-                : new Configuration(now.members().stream().map(Peers::of).toList());
+                : new Configuration(enrollment.members().stream().map(Peers::of).toList());
     }
 
     /**

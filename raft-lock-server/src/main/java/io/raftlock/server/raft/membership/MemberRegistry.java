@@ -317,9 +317,9 @@ public final class MemberRegistry implements Introductions {
                             .formatted(peer.nodeId()));
         }
         learnMembersOf(peer);
-        String objection = objection(peer.nodeId(), peerEnrollment);
-        if (objection != null) {
-            return logRefusal(objection);
+        String problem = membershipProblem(peer.nodeId(), peerEnrollment);
+        if (problem != null) {
+            return logRefusal(problem);
         }
         return peerEnrollment.isMember()
                 ? null
@@ -327,7 +327,7 @@ public final class MemberRegistry implements Introductions {
     }
 
     /** Returns why the node does not belong to the cluster, or null if it does. */
-    private @Nullable String objection(String id, Enrollment peerEnrollment) {
+    private @Nullable String membershipProblem(String id, Enrollment peerEnrollment) {
         Enrollment ownEnrollment = enrollment;
         MemberRecord memberRecord = ownEnrollment.member(id).orElse(null);
         if (!ownEnrollment.isMember()) {

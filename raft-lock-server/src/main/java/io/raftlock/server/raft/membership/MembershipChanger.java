@@ -209,7 +209,7 @@ public final class MembershipChanger implements AutoCloseable {
     private ChangePlan plan(Membership current, MembershipChange change) {
         ChangePlan plan = ChangePlan.of(current, change, aliveVoterIds(current));
         if (plan instanceof ChangePlan.Next && change instanceof MembershipChange.Update update) {
-            return ClientAddressGuard.objectionToUpdate(group.members(), update.member())
+            return ClientAddressGuard.reasonToRefuseUpdate(group.members(), update.member())
                     .<ChangePlan>map(ChangePlan.Refusal::new)
                     .orElse(plan);
         }
@@ -220,8 +220,8 @@ public final class MembershipChanger implements AutoCloseable {
         Membership newMembership = next.membership();
         if (next.newcomer() != null) {
             Newcomers.Check check = newcomers.check(next.newcomer());
-            if (!check.objection().isEmpty()) {
-                answer.accept(refused(check.objection()));
+            if (!check.refusalReason().isEmpty()) {
+                answer.accept(refused(check.refusalReason()));
                 return;
             }
             newMembership = withDisk(newMembership, check.disk());

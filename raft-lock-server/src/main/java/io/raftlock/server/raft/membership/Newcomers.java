@@ -29,11 +29,11 @@ final class Newcomers implements AutoCloseable {
     /**
      * The result of checking whether a node can be added.
      *
-     * @param objection why the node cannot be added, worded for the operator; empty if it can be
+     * @param refusalReason why the node cannot be added, worded for the operator; empty if it can be
      *     added
      * @param disk the node's disk id, if it can be added
      */
-    record Check(String objection, String disk) {}
+    record Check(String refusalReason, String disk) {}
 
     Check check(MemberAddresses member) {
         Answer answer = ask(member.id(), member.raft());
