@@ -204,9 +204,9 @@ public enum Mutation {
             new SourceChange("client/internal/session/ClientSession", "cache().evictAll();", ""),
             new SourceChange(
                     "client/internal/calls/AcquireRouter",
-                    "return current == null ? null : current.cache().take(call);",
+                    "return currentSession == null ? null : currentSession.cache().take(call);",
                     """
-                    if (current != null) sessions.add(current);
+                    if (currentSession != null) sessions.add(currentSession);
                     return sessions.stream().map(each -> each.cache().take(call))
                             .filter(hold -> hold != null).findFirst().orElse(null);
                     }
