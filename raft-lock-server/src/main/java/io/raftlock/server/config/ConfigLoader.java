@@ -31,7 +31,7 @@ public final class ConfigLoader {
         baseDirectory = file == null ? Path.of("") : file.toAbsolutePath().resolveSibling("");
         variables = new ConfigVariables(environment, yaml == null ? null : yaml.keys());
         ValueText expander = new ValueText(environment);
-        expansion = (key, text) -> variables.sets(key) ? text : expander.expand(text);
+        expansion = (key, text) -> variables.sets(key) ? text : expander.expand(key, text);
     }
 
     /**

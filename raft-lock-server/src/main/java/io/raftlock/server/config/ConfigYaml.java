@@ -11,11 +11,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Parses the YAML of a configuration file, and describes its errors. */
 final class ConfigYaml {
     private static final YAMLFactory YAML =
             YAMLFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+
+    /** Matches a source line and the caret below it in an error message of the parser. */
+    private static final Pattern SOURCE_EXCERPT = Pattern.compile(":\\R {4}.*\\R +\\^");
 
     private final Path file;
     private final String text;
@@ -122,7 +126,11 @@ final class ConfigYaml {
             if (problem.matches("(?s)while scanning (an alias|an anchor|a tag).*")) {
                 problem = "found an unquoted value that starts with *, & or !: put it in quotes";
             }
-            throw ConfigException.of(file, lineOf(malformed), problem, malformed);
+            // The parser quotes source lines, which may contain the secret. Omit them, and the
+            // cause, which has them too.
+            problem = String.join(";", SOURCE_EXCERPT.split(problem.strip(), 0));
+            throw ConfigException.of(
+                    file, lineOf(malformed), problem, null);
         } catch (IOException unreadable) {
             throw new UncheckedIOException("reading from memory", unreadable);
         }

@@ -39,23 +39,23 @@ final class ValueText {
     }
 
     /**
-     * Replaces variables by their values.
+     * Replaces the variables in the text of a key by their values.
      *
      * @throws IllegalArgumentException if a variable is unset or malformed, or the text starts or
      *     ends with a typographic quote
      */
-    String expand(String text) {
+    String expand(String key, String text) {
         if (TYPOGRAPHIC_QUOTE.matcher(strip(text)).matches()) {
             throw new IllegalArgumentException(
                     "found %s, expected straight double quotes (\") or none"
-                            .formatted(strip(text)));
+                            .formatted(redact(key, strip(text), "typographic quotes")));
         }
         Matcher malformedVariable =
                 MALFORMED_VARIABLE.matcher(VARIABLE.matcher(text).replaceAll(""));
         if (malformedVariable.find()) {
             throw new IllegalArgumentException(
                     "found %s, expected an environment variable as in ${NAME}"
-                            .formatted(malformedVariable.group()));
+                            .formatted(redact(key, malformedVariable.group(), "a dollar sign")));
         }
         return VARIABLE.matcher(text)
                 .replaceAll(variable -> Matcher.quoteReplacement(valueOf(variable)));
@@ -69,6 +69,11 @@ final class ValueText {
                             .formatted(variable.group(), variable.group(1)));
         }
         return value;
+    }
+
+    /** Returns the text to quote in an error message, or the substitute if the key is a secret. */
+    static String redact(String key, String text, String substitute) {
+        return key.equals(ConfigKeys.ADMIN_SECRET.name()) ? substitute : text;
     }
 
     /** Splits a list whose items are separated by commas or whitespace. */
