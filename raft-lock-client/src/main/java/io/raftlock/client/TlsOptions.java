@@ -189,7 +189,7 @@ public final class TlsOptions {
             KeyStore entries = KeyStore.getInstance("PKCS12");
             entries.load(in, password);
             for (String alias : Collections.list(entries.aliases())) {
-                if (entries.isKeyEntry(alias) && firstIdentity == null) {
+                if (entries.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class) && firstIdentity == null) {
                     firstIdentity =
                             new Identity(
                                     (PrivateKey) entries.getKey(alias, password),

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
+import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -61,6 +62,8 @@ record TrialFiles(Path folder, TrialAuthority authority) {
     Path store(Identity client, char[] password) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
+        // An application's store may also contain keys that have nothing to do with TLS.
+        store.setKeyEntry("aes", new SecretKeySpec(new byte[16], "AES"), password, null);
         store.setKeyEntry(
                 "key", client.key(), password, client.chain().toArray(Certificate[]::new));
         store.setCertificateEntry("authority", authority.own().chain().get(0));
