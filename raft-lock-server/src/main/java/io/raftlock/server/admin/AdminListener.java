@@ -71,7 +71,7 @@ public final class AdminListener implements AutoCloseable {
                 .addLast(
                         tls == null
                                 ? new PlainPort("HTTP port")
-                                : tls.entrance(PlainRefusal::replaceAdminHandler),
+                                : tls.entrance(PlaintextRejector::install),
                         new HttpServerCodec(),
                         rules,
                         // The timeouts follow the decoder, so that a partial request does not count

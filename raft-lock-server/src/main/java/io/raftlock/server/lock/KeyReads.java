@@ -47,7 +47,7 @@ public final class KeyReads {
     }
 
     /**
-     * Returns the request's result if the request is <i>idle</i>, meaning that applying it now
+     * Returns the request's result if applying it now
      * would change nothing. Otherwise returns null.
      */
     public @Nullable KeyResult resultIfIdle(Request.Transact request, long nowMillis) {

@@ -2,6 +2,7 @@ package io.raftlock.server.raft.transport;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
 import io.raftlock.server.tls.TlsLinks;
 import io.raftlock.server.tls.TlsPort;
@@ -10,7 +11,8 @@ import io.raftlock.server.tls.TlsPort;
 public record TlsTransport(TlsPort port, TlsLinks links) implements TransportSecurity {
     @Override
     public void secureInbound(ChannelPipeline pipeline) {
-        pipeline.addLast(port.entrance(PlainRefusal::replaceConnection));
+        ChannelHandler handshakeHandler = port.entrance(PlaintextRejector::install);
+        pipeline.addLast(handshakeHandler);
     }
 
     @Override

@@ -13,14 +13,14 @@ import io.netty.channel.SimpleChannelInboundHandler;
  * replaces the {@link InboundConnection}, which would otherwise still serve the requests read
  * before the close.
  */
-final class PlainRefusal extends SimpleChannelInboundHandler<Frame> {
+final class PlaintextRejector extends SimpleChannelInboundHandler<Frame> {
     private static final Message EXPECTS_TLS =
             InboundConnection.error(
                     RaftError.EACCES,
                     "this node accepts only TLS connections: set \"tls\" on all nodes");
 
-    static void replaceConnection(ChannelPipeline pipeline) {
-        pipeline.replace(InboundConnection.class, null, new PlainRefusal());
+    static void install(ChannelPipeline pipeline) {
+        pipeline.replace(InboundConnection.class, null, new PlaintextRejector());
     }
 
     @Override

@@ -7,9 +7,9 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** Tells a plaintext caller that the port requires TLS, and closes the connection. */
-final class PlainRefusal extends SimpleChannelInboundHandler<HttpRequest> {
-    static void replaceAdminHandler(ChannelPipeline pipeline) {
-        pipeline.replace(AdminConnection.class, null, new PlainRefusal());
+final class PlaintextRejector extends SimpleChannelInboundHandler<HttpRequest> {
+    static void install(ChannelPipeline pipeline) {
+        pipeline.replace(AdminConnection.class, null, new PlaintextRejector());
     }
 
     @Override
