@@ -47,10 +47,11 @@ import java.util.function.Supplier;
  * <p>Each loss is reported to the thread once: by the result of {@code isHeldByCurrentThread} or
  * {@code holdCount}, or by a {@link LockLostException} from {@link #unlock} or from a method of
  * {@link Lock} that acquires the lock. A nested {@code lock()} therefore cannot hide the loss from
- * the enclosing code by silently reacquiring the lock. Once the loss has been reported, the thread may acquire the
- * lock again, in a new session. {@link #unlock} then applies to the new hold first. Further {@code unlock} calls
- * apply to the lost hold, and throw {@link LockLostException}. Grants are independent of
- * the thread: the loss of the thread's hold neither affects existing grants nor prevents new ones.
+ * the enclosing code by silently reacquiring the lock. Once the loss has been reported, the thread
+ * may acquire the lock again, in a new session. {@link #unlock} then applies to the new hold first.
+ * Further {@code unlock} calls apply to the lost hold, and throw {@link LockLostException}. Grants
+ * are independent of the thread: the loss of the thread's hold neither affects existing grants nor
+ * prevents new ones.
  *
  * <p>A thread that ends without {@link #unlock} does not free the lock, because the work done under
  * it may be incomplete. The lock stays held until the client is closed, and the client logs a

@@ -189,7 +189,8 @@ public final class TlsOptions {
             KeyStore entries = KeyStore.getInstance("PKCS12");
             entries.load(in, password);
             for (String alias : Collections.list(entries.aliases())) {
-                if (entries.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class) && firstIdentity == null) {
+                if (entries.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)
+                        && firstIdentity == null) {
                     firstIdentity =
                             new Identity(
                                     (PrivateKey) entries.getKey(alias, password),

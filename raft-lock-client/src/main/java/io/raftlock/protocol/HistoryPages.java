@@ -69,7 +69,9 @@ public final class HistoryPages {
     }
 
     /**
-     * Returns the first page of a search, with the unrecorded ranges of a later page added. The later page can have more gaps, if a node that helped to fill the first page has stopped responding.
+     * Returns the first page of a search, with the unrecorded ranges of a later page added. The
+     * later page can have more gaps, if a node that helped to fill the first page has stopped
+     * responding.
      */
     public static Response.History withGapsOf(Response.History first, Response.History later) {
         List<HistoryGap> gaps = new ArrayList<>(first.gaps());

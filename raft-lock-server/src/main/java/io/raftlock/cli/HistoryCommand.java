@@ -144,7 +144,11 @@ final class HistoryCommand extends LeaderCommand {
                     readPage(
                             leader,
                             new Request.ReadHistory(
-                                    secret, query, cursor, limit - endedHoldCount, /* mayFollowerAnswer= */ false));
+                                    secret,
+                                    query,
+                                    cursor,
+                                    limit - endedHoldCount,
+                                    /* mayFollowerAnswer= */ false));
             firstPage = firstPage == null ? page : HistoryPages.withGapsOf(firstPage, page);
             for (HoldRecord hold : page.holds()) {
                 endedHoldCount +=

@@ -99,7 +99,8 @@ final class Cancellation {
         return RequestNumber.of(call.fields(), "requestId", "cancel " + acquire.value());
     }
 
-    private CompletableFuture<Response> sendCancel(long number, long answeredUpTo, RequestNumber acquire) {
+    private CompletableFuture<Response> sendCancel(
+            long number, long answeredUpTo, RequestNumber acquire) {
         return gateway.ask(
                 call.caller(),
                 session,

@@ -86,8 +86,7 @@ final class HistoryEndpoints {
                         result.thenCombine(
                                 otherResponse,
                                 (mergedPage, otherPage) ->
-                                        HistoryPages.complete(
-                                                mergedPage, otherPage, maxHolds));
+                                        HistoryPages.complete(mergedPage, otherPage, maxHolds));
             }
         }
         return result;

@@ -18,8 +18,8 @@ import java.util.concurrent.Future;
 import java.util.function.Predicate;
 
 /**
- * The open connections ({@link Link}s) to the leader. This is only a cache: any link can be closed at any time. Owned by
- * the API's thread.
+ * The open connections ({@link Link}s) to the leader. This is only a cache: any link can be closed
+ * at any time. Owned by the API's thread.
  */
 final class Links {
     private static final long LEADER_CHECK_MILLIS = 25;

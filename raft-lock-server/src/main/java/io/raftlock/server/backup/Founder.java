@@ -92,7 +92,8 @@ public final class Founder implements AutoCloseable {
      * Founds the new cluster by writing this node's data directory.
      *
      * @param copy the last known state of the lost cluster
-     * @param epochBase the number above which new tokens and session ids start; see {@link FirstState#epochBase}
+     * @param epochBase the number above which new tokens and session ids start; see {@link
+     *     FirstState#epochBase}
      * @param graceMillis the restore grace period, at least {@link #graceMillis}
      * @return where the previous data was moved, if there was any
      */

@@ -129,8 +129,7 @@ final class ConfigYaml {
             // The parser quotes source lines, which may contain the secret. Omit them, and the
             // cause, which has them too.
             problem = String.join(";", SOURCE_EXCERPT.split(problem.strip(), 0));
-            throw ConfigException.of(
-                    file, lineOf(malformed), problem, null);
+            throw ConfigException.of(file, lineOf(malformed), problem, null);
         } catch (IOException unreadable) {
             throw new UncheckedIOException("reading from memory", unreadable);
         }

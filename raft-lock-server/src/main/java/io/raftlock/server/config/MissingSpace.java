@@ -36,6 +36,7 @@ record MissingSpace(int line, String key, String value) {
     }
 
     String problem() {
-        return "%s: found no space after the colon, expected \"%s: %s\"".formatted(key, key, ValueText.redact(key, value, "..."));
+        return "%s: found no space after the colon, expected \"%s: %s\""
+                .formatted(key, key, ValueText.redact(key, value, "..."));
     }
 }

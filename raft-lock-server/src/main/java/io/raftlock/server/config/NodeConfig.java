@@ -20,7 +20,8 @@ public final class NodeConfig {
     NodeConfig(ServerConfig server, Map<String, Object> settings) {
         this.server = server;
         this.settings = Map.copyOf(settings);
-        redis().address().ifPresent(address -> server.requireUnusedAddress(RedisConfig.ADDRESS, address));
+        redis().address()
+                .ifPresent(address -> server.requireUnusedAddress(RedisConfig.ADDRESS, address));
     }
 
     /** Returns the given configuration, with the defaults for all other settings. */

@@ -76,8 +76,10 @@ public record ServerConfig(
                             .formatted(clientAddress));
         }
         Set<HostPort> usedAddresses = new HashSet<>(List.of(raftAddress, clientAddress));
-        adminAddress.ifPresent(address -> requireUnusedAddress("admin-address", address, usedAddresses));
-        apiAddress.ifPresent(address -> requireUnusedAddress("api-address", address, usedAddresses));
+        adminAddress.ifPresent(
+                address -> requireUnusedAddress("admin-address", address, usedAddresses));
+        apiAddress.ifPresent(
+                address -> requireUnusedAddress("api-address", address, usedAddresses));
         dataDir = dataDir.toAbsolutePath().normalize();
     }
 
@@ -289,7 +291,8 @@ public record ServerConfig(
         requireUnusedAddress(key, address, usedAddresses);
     }
 
-    private static void requireUnusedAddress(String key, HostPort address, Set<HostPort> usedAddresses) {
+    private static void requireUnusedAddress(
+            String key, HostPort address, Set<HostPort> usedAddresses) {
         if (!usedAddresses.add(address)) {
             throw new ConfigException(
                     key,

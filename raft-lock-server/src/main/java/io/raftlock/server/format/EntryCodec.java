@@ -72,7 +72,8 @@ public final class EntryCodec {
     /** Joins encoded commands into an entry, stamped with the cluster time {@code stampMillis}. */
     public static byte[] join(int format, long stampMillis, List<byte[]> commands) {
         Invariant.check(stampMillis >= 0, "a timestamp must not be negative");
-        Invariant.check(commands.size() <= LogPosition.MAX_BATCH, "a batch must not exceed MAX_BATCH");
+        Invariant.check(
+                commands.size() <= LogPosition.MAX_BATCH, "a batch must not exceed MAX_BATCH");
         int length = HEADER_BYTES;
         for (byte[] command : commands) {
             length += command.length;

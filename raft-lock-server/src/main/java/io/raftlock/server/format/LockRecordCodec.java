@@ -202,7 +202,10 @@ final class LockRecordCodec {
                 firstRequest.names().stream()
                         .filter(name::equals)
                         .findFirst()
-                        .orElseThrow(() -> new UnreadableException("a lock's record contains another lock's claim"));
+                        .orElseThrow(
+                                () ->
+                                        new UnreadableException(
+                                                "a lock's record contains another lock's claim"));
         boolean hasLimit =
                 isFormatAtLeast(Snapshot.LIFETIMES_FORMAT)
                         && firstRequest.mode().kind() == LockMode.Kind.SEMAPHORE;

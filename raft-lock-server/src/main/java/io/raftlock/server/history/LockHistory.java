@@ -164,7 +164,9 @@ public final class LockHistory implements AutoCloseable {
         }
         Request.ListBusiest listRequest = (Request.ListBusiest) request;
         Predicate<LockName> filter =
-                name -> name.value().startsWith(listRequest.prefix()) && isVisible.test(name.value());
+                name ->
+                        name.value().startsWith(listRequest.prefix())
+                                && isVisible.test(name.value());
         int requestedLimit = listRequest.most();
         int limit = Math.max(1, Math.min(MAX_BUSIEST_LOCKS, requestedLimit));
         return submit(
@@ -172,7 +174,8 @@ public final class LockHistory implements AutoCloseable {
                         new Response.Busiest(
                                 node.id(),
                                 BusyLocks.WINDOW_MILLIS,
-                                busyLocks.top(filter, listRequest.by(), limit, epochMillis.getAsLong())),
+                                busyLocks.top(
+                                        filter, listRequest.by(), limit, epochMillis.getAsLong())),
                 BUSY);
     }
 

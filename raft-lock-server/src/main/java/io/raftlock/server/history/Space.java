@@ -14,8 +14,8 @@ enum Space {
     /** Holds that lasted at most {@link Admission#SHORT_MILLIS}. */
     SHORT(3, 15, HistoryGap.Kind.DELETED_SHORT),
     /**
-     * Long or short holds beyond a lock's {@linkplain Admission#ALLOWANCE_PER_MINUTE allowance}, and short
-     * holds beyond the rate limit of {@link #SHORT}.
+     * Long or short holds beyond a lock's {@linkplain Admission#ALLOWANCE_PER_MINUTE allowance},
+     * and short holds beyond the rate limit of {@link #SHORT}.
      */
     BUSY(4, 15, HistoryGap.Kind.DELETED_BUSY),
     /**

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Converts cluster times to wall-clock (Unix epoch) times. The cluster clock stops between leaders, so each term has
- * its own offset, which its leader announces in the log. The time at which a node applies an entry
- * plays no part. Owned by the history thread.
+ * Converts cluster times to wall-clock (Unix epoch) times. The cluster clock stops between leaders,
+ * so each term has its own offset, which its leader announces in the log. The time at which a node
+ * applies an entry plays no part. Owned by the history thread.
  */
 final class WallClock {
     private static final long UNKNOWN = Long.MIN_VALUE;

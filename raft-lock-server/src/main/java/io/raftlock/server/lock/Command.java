@@ -159,7 +159,8 @@ public sealed interface Command {
      */
     record Attributed(String user, String reason, Command command) implements Command {
         public Attributed {
-            Invariant.check(mayCarry(command.kind()), "only an operator's command may be attributed");
+            Invariant.check(
+                    mayCarry(command.kind()), "only an operator's command may be attributed");
         }
 
         /**

@@ -10,6 +10,8 @@ import java.util.List;
 public record Entry(long stampMillis, List<Command> commands) {
     public Entry {
         commands = List.copyOf(commands);
-        Invariant.check(commands.size() <= LogPosition.MAX_BATCH, "an entry must not exceed the batch limit");
+        Invariant.check(
+                commands.size() <= LogPosition.MAX_BATCH,
+                "an entry must not exceed the batch limit");
     }
 }

@@ -47,8 +47,7 @@ public final class KeyReads {
     }
 
     /**
-     * Returns the request's result if applying it now
-     * would change nothing. Otherwise returns null.
+     * Returns the request's result if applying it now would change nothing. Otherwise returns null.
      */
     public @Nullable KeyResult resultIfIdle(Request.Transact request, long nowMillis) {
         KeyTransaction transaction = request.transaction();

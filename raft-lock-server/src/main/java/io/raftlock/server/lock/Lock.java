@@ -91,7 +91,9 @@ final class Lock {
         return grants(Integer.MAX_VALUE);
     }
 
-    /** Returns up to {@code maxCount} holds, oldest first. The hold of a mutex is always included. */
+    /**
+     * Returns up to {@code maxCount} holds, oldest first. The hold of a mutex is always included.
+     */
     List<Grant> grants(int maxCount) {
         if (holds != null) {
             return holds.first(maxCount);

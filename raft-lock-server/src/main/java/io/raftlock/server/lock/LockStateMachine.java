@@ -289,7 +289,10 @@ public final class LockStateMachine {
         return recalls(id, turn, SessionRecalls.MAX_PER_KEEP_ALIVE);
     }
 
-    /** Like {@link #recalls(SessionId, long)}, with the given page size. If the recalls need several pages, {@code turn} selects one. */
+    /**
+     * Like {@link #recalls(SessionId, long)}, with the given page size. If the recalls need several
+     * pages, {@code turn} selects one.
+     */
     public List<Recall> recalls(SessionId id, long turn, int pageSize) {
         Session session = sessions.find(id);
         return session == null ? List.of() : session.recalls().forKeepAlive(turn, pageSize);

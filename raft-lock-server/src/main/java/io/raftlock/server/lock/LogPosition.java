@@ -13,7 +13,8 @@ public record LogPosition(long value) {
 
     /** Returns the position of a slot in the entry with the given log index. */
     public static LogPosition of(long index, int slot) {
-        Invariant.check(index >= 0 && index < 1L << (Long.SIZE - 1 - SLOT_BITS), "index must be in range");
+        Invariant.check(
+                index >= 0 && index < 1L << (Long.SIZE - 1 - SLOT_BITS), "index must be in range");
         Invariant.check(slot >= 0 && slot < MAX_BATCH, "slot must be in range");
         return new LogPosition(index << SLOT_BITS | slot);
     }

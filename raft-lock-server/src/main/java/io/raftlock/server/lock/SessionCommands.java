@@ -17,7 +17,10 @@ final class SessionCommands {
     private final Claims claims;
     private final Rules rules;
 
-    /** Derives session and user ids from log positions. After a restore from a backup, it adds an offset so that new ids exceed all earlier ones. */
+    /**
+     * Derives session and user ids from log positions. After a restore from a backup, it adds an
+     * offset so that new ids exceed all earlier ones.
+     */
     private final Epoch epoch;
 
     private long clockMillis;

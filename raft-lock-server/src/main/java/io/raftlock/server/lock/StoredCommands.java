@@ -159,7 +159,10 @@ final class StoredCommands {
                                 oldLatch == null ? 0 : oldLatch.deadlineMillis())));
     }
 
-    /** Returns why a latch with this count cannot be read or awaited, or null if it can. Before format 6, this also stores the latch if it is new. */
+    /**
+     * Returns why a latch with this count cannot be read or awaited, or null if it can. Before
+     * format 6, this also stores the latch if it is new.
+     */
     @Nullable ErrorCode refusalForLatch(LockName name, int count) {
         if (!rules.usesFormat6StorageRules() && !latches.has(name)) {
             if (!latches.makeRoom()) {
@@ -178,7 +181,10 @@ final class StoredCommands {
                 : ErrorCode.WRONG_KIND;
     }
 
-    /** Returns why the latch cannot be stored, or null if it can. May evict an open latch to make room. */
+    /**
+     * Returns why the latch cannot be stored, or null if it can. May evict an open latch to make
+     * room.
+     */
     private @Nullable Outcome refusalForNewLatch(Session session, LockName name, int remaining) {
         Outcome quotaRefusal = quotas.refusalForStored(session, name, Quota.Resource.LATCHES);
         if (quotaRefusal != null) {

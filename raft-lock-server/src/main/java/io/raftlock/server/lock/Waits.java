@@ -58,7 +58,8 @@ final class Waits {
             return null;
         }
         // Only an owner that others wait for can be part of a cycle.
-        boolean holdsAnything = session.ownerHoldsAnyLock(claim) || !claim.lock().terms().inUse().isEmpty();
+        boolean holdsAnything =
+                session.ownerHoldsAnyLock(claim) || !claim.lock().terms().inUse().isEmpty();
         BlockedOwners blocked = sessions.blockedOwners();
         List<Deadlocks.Link> cycle = List.of();
         if (rules.letsHoldersBypassSets()) {

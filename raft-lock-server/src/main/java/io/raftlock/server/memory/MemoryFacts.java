@@ -74,6 +74,7 @@ final class MemoryFacts implements NodeFacts, Administration {
     public void handle(Request request, Consumer<Response> answer) {
         answer.accept(
                 new Response.Refused(
-                        ErrorCode.DENIED, "an in-memory node does not support administrative requests"));
+                        ErrorCode.DENIED,
+                        "an in-memory node does not support administrative requests"));
     }
 }

@@ -232,7 +232,10 @@ public final class ServerMetrics implements AutoCloseable {
 
     /** Registers the metrics of the Raft group. */
     public void watch(GroupMetrics group) {
-        histogram("raftlock_log_sync_seconds", "Duration of a log write, including the sync", group.syncs());
+        histogram(
+                "raftlock_log_sync_seconds",
+                "Duration of a log write, including the sync",
+                group.syncs());
         histogram(
                 "raftlock_commit_seconds",
                 "Time from the proposal of an entry to its commit, on the leader",

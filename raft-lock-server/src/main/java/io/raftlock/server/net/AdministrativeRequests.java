@@ -340,7 +340,8 @@ final class AdministrativeRequests {
 
         /** Returns whether the command can be proposed, and sends a refusal if not. */
         private boolean checkCanPropose(Command command) {
-            Response refusal = log.isLeading() ? format.refusalIfUnsupported(command) : answers.notLeader();
+            Response refusal =
+                    log.isLeading() ? format.refusalIfUnsupported(command) : answers.notLeader();
             if (refusal != null) {
                 answer(refusal);
             }

@@ -23,9 +23,9 @@ import java.util.Map;
 
 /**
  * One execution path through a command or script: what it assumes about the keys, and what it would
- * change. Methods named in the past tense, such as {@link #existed}, test a key as it was before any change. If the assumptions
- * so far do not decide a test, this branch assumes that the test passes, and another branch
- * explores the opposite result.
+ * change. Methods named in the past tense, such as {@link #existed}, test a key as it was before
+ * any change. If the assumptions so far do not decide a test, this branch assumes that the test
+ * passes, and another branch explores the opposite result.
  *
  * <p>An {@code int key} is an index into the keys of the {@link Plan}. The lock name at that index
  * may be free, held as a Redis key, or in use as another kind of lock.

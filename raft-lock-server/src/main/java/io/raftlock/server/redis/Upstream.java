@@ -53,7 +53,9 @@ final class Upstream implements LeaderSession.Owner {
         Request request(SessionId session, long number, long answeredUpTo);
     }
 
-    /** The kind of request, which decides what happens if the session ends or no response arrives. */
+    /**
+     * The kind of request, which decides what happens if the session ends or no response arrives.
+     */
     enum Kind {
         /** Changes nothing, so it can always be reported as refused. */
         READ,

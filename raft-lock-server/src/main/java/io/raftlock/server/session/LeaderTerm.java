@@ -151,7 +151,8 @@ final class LeaderTerm {
         }
     }
 
-    private void startTimer(SessionId session, long ttlNanos, long sinceNanos, long minDeadlineNanos) {
+    private void startTimer(
+            SessionId session, long ttlNanos, long sinceNanos, long minDeadlineNanos) {
         long checkpointNanos = sinceNanos + ttlNanos / CHECKPOINT_DIVISOR;
         timers.set(
                 new Timer(

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Confirms keep-alives, and expires sessions and time-limited holds, while this node is the leader.
- * Owned by the tick thread, to which other threads post tasks. The current time is always passed as an
- * argument.
+ * Owned by the tick thread, to which other threads post tasks. The current time is always passed as
+ * an argument.
  *
  * <p>A <i>pause</i> is a period in which this process did not run, as during a long garbage
  * collection. Pauses are normally excluded from {@link LeaderTime}, which measures TTLs. The

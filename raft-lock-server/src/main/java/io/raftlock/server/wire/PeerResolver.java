@@ -66,9 +66,9 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
     }
 
     /**
-     * Shortens the JVM's DNS cache lifetime from 30 s to 1 s, because a peer whose address
-     * has changed cannot be reached until the old one expires. Must be called before the first name
-     * is resolved.
+     * Shortens the JVM's DNS cache lifetime from 30 s to 1 s, because a peer whose address has
+     * changed cannot be reached until the old one expires. Must be called before the first name is
+     * resolved.
      */
     public static void forgetSoon() {
         Security.setProperty("networkaddress.cache.ttl", "1");

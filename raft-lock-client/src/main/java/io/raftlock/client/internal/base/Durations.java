@@ -57,8 +57,8 @@ public final class Durations {
     }
 
     /**
-     * Checks the lifetime of a latch or of a change to a semaphore's size, and converts it to milliseconds,
-     * rounding up.
+     * Checks the lifetime of a latch or of a change to a semaphore's size, and converts it to
+     * milliseconds, rounding up.
      */
     public static long lifetimeMillis(Duration lifetime) {
         Objects.requireNonNull(lifetime, "lifetime");

@@ -42,8 +42,8 @@ public final class OptionValues implements Cloneable {
     public @Nullable HandOffLimit handOff;
 
     /**
-     * Whether the acquire is expected to wait indefinitely, as an election
-     * candidate does. Such a wait is neither measured nor logged as a long wait.
+     * Whether the acquire is expected to wait indefinitely, as an election candidate does. Such a
+     * wait is neither measured nor logged as a long wait.
      */
     public boolean isPatient;
 

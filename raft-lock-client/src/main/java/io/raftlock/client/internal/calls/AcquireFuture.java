@@ -13,8 +13,9 @@ import java.util.concurrent.TimeoutException;
  * not run, and the lock would leak. Intermediate stages are left alone, because their functions may
  * be running under the lock.
  *
- * <p>A thread that blocks on the acquire's own future completes that future itself, by running a task called the <i>completer</i>. Relying on a callback thread could deadlock, because all callback
- * threads may be blocked on such futures.
+ * <p>A thread that blocks on the acquire's own future completes that future itself, by running a
+ * task called the <i>completer</i>. Relying on a callback thread could deadlock, because all
+ * callback threads may be blocked on such futures.
  */
 final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<T> {
     /** A no-op completer for derived stages, which a blocked thread must not complete itself. */

@@ -29,7 +29,8 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     private volatile SessionKeeper keeper;
 
     /**
-     * The number of unfinished tasks passed to {@link #delayCloseUntil}. Those tasks may still need to acquire detached locks. Accessed from any thread.
+     * The number of unfinished tasks passed to {@link #delayCloseUntil}. Those tasks may still need
+     * to acquire detached locks. Accessed from any thread.
      */
     private final AtomicInteger unfinishedWork = new AtomicInteger();
 

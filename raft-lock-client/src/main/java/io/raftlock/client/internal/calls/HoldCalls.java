@@ -42,7 +42,10 @@ public final class HoldCalls {
         this.callbacks = context.callbacks();
     }
 
-    /** Returns {@link Hold#lost}, and watches the hold so that a loss is reported even if the loop stalls. */
+    /**
+     * Returns {@link Hold#lost}, and watches the hold so that a loss is reported even if the loop
+     * stalls.
+     */
     CompletionStage<LossReason> lost(Hold hold) {
         watchedHolds.add(hold);
         return hold.lost();

@@ -16,7 +16,9 @@ import java.util.stream.Stream;
  * The nodes that a client knows: those configured, and those learned from other nodes. Owned by the
  * loop; any thread may read {@link #failures}.
  *
- * <p>A <i>front</i> is a configured address that the cluster has not reported as a member's address. It may stand in front of several nodes, as a load balancer or a DNS name with several addresses does.
+ * <p>A <i>front</i> is a configured address that the cluster has not reported as a member's
+ * address. It may stand in front of several nodes, as a load balancer or a DNS name with several
+ * addresses does.
  */
 public final class Endpoints {
     private static final int MAX_LEARNED_NODES = ProtocolLimits.MAX_ADDRESSES;

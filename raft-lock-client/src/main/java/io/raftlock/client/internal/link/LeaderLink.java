@@ -44,7 +44,8 @@ public final class LeaderLink {
     private static final long AVOID_FAILED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
-     * How many hints are followed without a pause. The limit prevents a busy loop between two nodes that redirect to each other.
+     * How many hints are followed without a pause. The limit prevents a busy loop between two nodes
+     * that redirect to each other.
      */
     private static final int MAX_HINTS_IN_A_ROW = 2;
 

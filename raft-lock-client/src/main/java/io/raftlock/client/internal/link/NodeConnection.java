@@ -23,7 +23,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeConnection implements Transport.Listener {
     /**
-     * The time allowed for connecting, which is enough to resolve and reach a nearby node. After that the node is reported as <i>late</i>, but the attempt continues.
+     * The time allowed for connecting, which is enough to resolve and reach a nearby node. After
+     * that the node is reported as <i>late</i>, but the attempt continues.
      */
     private static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 

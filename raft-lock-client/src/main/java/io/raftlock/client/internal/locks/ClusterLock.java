@@ -151,7 +151,8 @@ final class ClusterLock implements DistributedLock {
     }
 
     /**
-     * Acquires the lock for an election candidate. Such an acquire {@linkplain AcquireSpec#patient may wait} for as long as the application runs.
+     * Acquires the lock for an election candidate. Such an acquire {@linkplain AcquireSpec#patient
+     * may wait} for as long as the application runs.
      */
     HeldGrant acquireAsCandidate(AcquireOptions options) {
         return acquire(options, AcquireSpec::patient);
@@ -276,7 +277,8 @@ final class ClusterLock implements DistributedLock {
     }
 
     /**
-     * Makes a blocking attempt within a trace span. An election candidate's attempt is not traced, because it may never end.
+     * Makes a blocking attempt within a trace span. An election candidate's attempt is not traced,
+     * because it may never end.
      */
     private <X extends Exception> Optional<Hold> acquireTraced(AcquireSpec spec, Attempt<X> attempt)
             throws X {

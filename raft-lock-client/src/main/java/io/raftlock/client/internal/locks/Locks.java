@@ -67,8 +67,8 @@ public final class Locks {
     }
 
     /**
-     * Claims the lock that a {@link DetachedHold} reserves, for this client. Returns empty if
-     * the reservation has expired or was already claimed.
+     * Claims the lock that a {@link DetachedHold} reserves, for this client. Returns empty if the
+     * reservation has expired or was already claimed.
      */
     public Optional<LockGrant> takeUp(LockName name, DetachedHold hold, AcquireOptions options) {
         Objects.requireNonNull(options, "options");

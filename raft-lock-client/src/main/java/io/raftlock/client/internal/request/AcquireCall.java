@@ -132,7 +132,8 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Creates a <i>proxy</i>: a single acquire that waits in the cluster on behalf of all callers in this call's local queue.
+     * Creates a <i>proxy</i>: a single acquire that waits in the cluster on behalf of all callers
+     * in this call's local queue.
      */
     public AcquireCall proxy(long owner, CallPromise<Optional<Hold>> result) {
         AcquireCall proxy =
@@ -351,7 +352,10 @@ public final class AcquireCall extends NumberedRequest {
                 && !isBehindRelease();
     }
 
-    /** Whether the call may be queued behind this client's own hold, whose async release the cluster has not yet confirmed. */
+    /**
+     * Whether the call may be queued behind this client's own hold, whose async release the cluster
+     * has not yet confirmed.
+     */
     private boolean isBehindRelease() {
         Session session = session();
         return session != null && session.isBehindRelease(this);

@@ -54,7 +54,8 @@ public final class RequestSender {
     private final ReleasePacing pacing = new ReleasePacing();
 
     /**
-     * The timer that sends a release delayed by {@link ReleasePacing}, unless another request flushes the release first.
+     * The timer that sends a release delayed by {@link ReleasePacing}, unless another request
+     * flushes the release first.
      */
     private Loop.Timer lingerTimer = Loop.Timer.NONE;
 

@@ -129,7 +129,8 @@ class CheckedSnapshots extends LocalSnapshotStorage {
             return;
         }
         lastLogNanos = now;
-        if (failure instanceof DamagedSnapshotException && DiskFault.seenOn(draftDirectory) == null) {
+        if (failure instanceof DamagedSnapshotException
+                && DiskFault.seenOn(draftDirectory) == null) {
             LOG.error(
                     "The snapshot that the leader sent is damaged ({}): this node keeps its own"
                             + " state and retries until it receives an intact one, at the latest when"

@@ -166,10 +166,12 @@ public final class RaftGroup implements ReplicatedLog {
      *
      * @param listener receives the events of the log, possibly before this returns
      * @param observers see each entry that is applied, possibly before this returns
-     * @param clusterClock the time in milliseconds, read by one thread at a time while this node leads
+     * @param clusterClock the time in milliseconds, read by one thread at a time while this node
+     *     leads
      * @throws NodeStartException if any step fails, in which case nothing is left open
      */
-    public void start(LogListener listener, List<EntryObserver> observers, LongSupplier clusterClock)
+    public void start(
+            LogListener listener, List<EntryObserver> observers, LongSupplier clusterClock)
             throws NodeStartException {
         try {
             Engine.prepareStorage(settings.storage().directory());

@@ -29,8 +29,8 @@ final class Newcomers implements AutoCloseable {
     /**
      * The result of checking whether a node can be added.
      *
-     * @param refusalReason why the node cannot be added, worded for the operator; empty if it can be
-     *     added
+     * @param refusalReason why the node cannot be added, worded for the operator; empty if it can
+     *     be added
      * @param disk the node's disk id, if it can be added
      */
     record Check(String refusalReason, String disk) {}

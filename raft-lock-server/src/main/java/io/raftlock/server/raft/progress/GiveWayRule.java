@@ -24,6 +24,7 @@ final class GiveWayRule {
 
     /** How many times shorter than this node's delay a successor's delay must be. */
     private static final int MIN_DELAY_RATIO = 4;
+
     private static final long MAX_REPORT_AGE_MILLIS = 1_500;
     private static final long RECOVERY_MILLIS = 3_000;
 

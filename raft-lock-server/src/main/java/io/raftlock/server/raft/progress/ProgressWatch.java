@@ -30,7 +30,8 @@ public final class ProgressWatch {
     static final long STALLED_MILLIS = 5_000;
 
     /**
-     * The limit on how far the watch's clock advances per check. It keeps a process pause from counting as a stall, since the work may finish right after the pause.
+     * The limit on how far the watch's clock advances per check. It keeps a process pause from
+     * counting as a stall, since the work may finish right after the pause.
      */
     private static final long MAX_STEP_MILLIS = 500;
 

@@ -25,8 +25,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The Raft engine's log storage. It checks the log for damage before opening it, and reports the cause of any failure to open, read or write it. One thread of the
- * engine writes, any thread reads.
+ * The Raft engine's log storage. It checks the log for damage before opening it, and reports the
+ * cause of any failure to open, read or write it. One thread of the engine writes, any thread
+ * reads.
  */
 public final class CheckedLog implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedLog.class);

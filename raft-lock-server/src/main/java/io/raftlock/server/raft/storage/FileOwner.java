@@ -52,8 +52,8 @@ public final class FileOwner {
     }
 
     /**
-     * Changes the owner of a root-owned file or directory to this user. Links are skipped,
-     * as they can point anywhere.
+     * Changes the owner of a root-owned file or directory to this user. Links are skipped, as they
+     * can point anywhere.
      */
     public void take(Path path) throws IOException {
         if ((uid == 0 && gid == 0)

@@ -30,7 +30,10 @@ final class PrivateDirectory {
 
     private PrivateDirectory() {}
 
-    /** Creates the directory with access for {@code user} alone, unless it exists. The user takes ownership of every directory created. */
+    /**
+     * Creates the directory with access for {@code user} alone, unless it exists. The user takes
+     * ownership of every directory created.
+     */
     static void create(Path root, FileOwner user) throws IOException {
         Path existing = Disks.nearestExisting(root);
         create(root);

@@ -229,9 +229,7 @@ final class RocksLog implements AutoCloseable {
         }
     }
 
-    /**
-     * Frees disk space by deleting the SST files that contain only truncated entries.
-     */
+    /** Frees disk space by deleting the SST files that contain only truncated entries. */
     void reclaim() throws RocksDBException {
         whileOpen(
                 () -> {

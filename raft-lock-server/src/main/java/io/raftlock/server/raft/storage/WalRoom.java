@@ -70,7 +70,8 @@ final class WalRoom implements AutoCloseable {
     }
 
     /**
-     * Appends zeros if the space is used up. Called after each write. A failure only hurts performance, as the file then grows with each write.
+     * Appends zeros if the space is used up. Called after each write. A failure only hurts
+     * performance, as the file then grows with each write.
      */
     synchronized void replenish() {
         long fragments = 2 + pendingBytes / WalCheck.BLOCK;

@@ -87,7 +87,8 @@ record Frame(long callId, RaftMessage type, Message body) {
     static Frame decode(ByteBuf in) throws MalformedFrameException {
         int checkedBytes = in.readableBytes() - CHECKSUM_BYTES;
         if (checkedBytes < HEADER_BYTES) {
-            throw new MalformedFrameException("frame of " + in.readableBytes() + " bytes is too short");
+            throw new MalformedFrameException(
+                    "frame of " + in.readableBytes() + " bytes is too short");
         }
         int start = in.readerIndex();
         if (in.getInt(start + checkedBytes) != checksum(in, start, checkedBytes)) {

@@ -52,7 +52,8 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
         try {
             Frame frame = Frame.decode(bytes);
             if (frame.type().direction() != expectedDirection) {
-                throw new MalformedFrameException(frame.type() + " was sent in the wrong direction");
+                throw new MalformedFrameException(
+                        frame.type() + " was sent in the wrong direction");
             }
             return frame;
         } finally {

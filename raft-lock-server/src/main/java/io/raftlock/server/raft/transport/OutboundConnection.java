@@ -87,7 +87,8 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         String introduction = introductions.own();
         if (!introduction.isEmpty()) {
             refusalReason = "it has not introduced itself";
-            Frame frame = Frame.of(INTRODUCTION_CALL_ID, IntroductionText.encodeRequest(introduction));
+            Frame frame =
+                    Frame.of(INTRODUCTION_CALL_ID, IntroductionText.encodeRequest(introduction));
             writer.send(frame.encode(channel.alloc()), () -> {});
         }
     }
@@ -193,7 +194,8 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         } else if (answer.type().isResponseTo(call.type())) {
             call.succeed(answer.body());
         } else {
-            call.fail(new RemotingException(answer.type() + " is not a response to " + call.type()));
+            call.fail(
+                    new RemotingException(answer.type() + " is not a response to " + call.type()));
             Sockets.close(channel);
         }
     }

@@ -35,7 +35,8 @@ class EnginePoolTest {
                         .isInstanceOf(Verdict.Done.class);
             }
             assertThat(pool.getTaskCount() - before)
-                    .as("tasks of the pool: does EnginePool.SEND_TASK_PREFIX still name JRaft's class?")
+                    .as(
+                            "tasks of the pool: does EnginePool.SEND_TASK_PREFIX still name JRaft's class?")
                     .isLessThan(COMMANDS / 2);
         }
     }

@@ -68,7 +68,8 @@ class PendingWorkTest {
                                     .millis())
                     .isLessThan(syncMillis);
         }
-        assertThat(work.slowCommitPeriodMillis() >= ProgressWatch.STALLED_MILLIS).isEqualTo(isTooSlow);
+        assertThat(work.slowCommitPeriodMillis() >= ProgressWatch.STALLED_MILLIS)
+                .isEqualTo(isTooSlow);
     }
 
     @Test
