@@ -114,7 +114,7 @@ public final class Sabotage {
                                                     // The node does not wait for a leader before it
                                                     // votes.
                                                     "? new Configuration()",
-                                                    "? new Configuration(now.members().stream().map(Peers::of).toList())")))),
+                                                    "? new Configuration(enrollment.members().stream().map(Peers::of).toList())")))),
                     Map.entry(
                             "READS_ARE_OF_LOCAL_STATE",
                             List.of(
