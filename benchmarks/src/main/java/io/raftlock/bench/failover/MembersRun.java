@@ -83,6 +83,7 @@ final class MembersRun {
      * @throws IllegalStateException if a change is not complete in time
      */
     MembersReport run() throws InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
         try (cluster) {
             cluster.start();
             try {
