@@ -72,7 +72,8 @@ final class LeakCheck extends Check {
                 findings.examined();
                 if (!call.isOk()) {
                     findings.add(
-                            call + " found the lock taken, although all other clients have stopped",
+                            "%s failed (%s), although all other clients have stopped"
+                                    .formatted(call, call.detail()),
                             call.returnedNanos(),
                             call.call());
                 }
