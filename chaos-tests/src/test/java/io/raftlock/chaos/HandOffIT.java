@@ -43,7 +43,8 @@ class HandOffIT {
 
     @Test
     void aReleaseWakesOneOfAThousandWaitersAndCostsAsMuchAsWithTen() throws Exception {
-        ClusterRun.onThreeNodes("hand-off", List.of(), HandOffIT::handOff);
+        // The history appends a clock announcement every 15 s, which would count as an entry.
+        ClusterRun.onThreeNodes("hand-off", List.of("history: {size-mib: 0}"), HandOffIT::handOff);
     }
 
     private static void handOff(ProcessCluster cluster) throws Exception {
