@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /** Very many clients fall silent in one moment, and the others hardly notice. */
@@ -41,7 +42,9 @@ class MassExpiryIT {
     private static final Duration BOUND = Patience.LONG;
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The leader looks for the expired every 50 ms, and has 512 expiries under way at most. */
+    /**
+     * The leader looks for the expired every 50 ms, and proposes at most 512 expiries each time.
+     */
     private static final Duration SHORTEST_BY_BATCHES = Duration.ofMillis(50L * SESSIONS / 512);
 
     /** Between the end of the first session and the moment at which that is seen. */
@@ -117,6 +120,8 @@ class MassExpiryIT {
     }
 
     private static long sessions(NodeProcess node) {
+        // Rendering all metrics 50 times a second would be a load of its own.
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(150));
         return Await.value("its meters", BOUND, node::meters).sessions();
     }
 

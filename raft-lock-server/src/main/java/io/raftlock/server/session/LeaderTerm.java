@@ -40,6 +40,12 @@ final class LeaderTerm {
      */
     static final long ROUND_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    /**
+     * The maximum number of session expiries in flight, and so the number that a client's command
+     * may have to wait behind. Busy nodes commit more slowly, which slows a mass expiry down.
+     */
+    static final int SESSION_EXPIRY_WINDOW = 64;
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long IDLE_STAMP_INTERVAL_MILLIS = 1_000;
 
@@ -58,8 +64,8 @@ final class LeaderTerm {
     /** The failover extension is {@code TTL / FAILOVER_EXTENSION_DIVISOR}, up to the maximum. */
     private static final int FAILOVER_EXTENSION_DIVISOR = 4;
 
-    /** The maximum number of session expiries, and of hold expiries, in flight at once. */
-    private final int maxExpiriesInFlight;
+    /** The maximum number of session expiries per tick, and of hold expiries in flight. */
+    private final int maxExpiries;
 
     private final long term;
     private final LeaderLog log;
@@ -83,6 +89,14 @@ final class LeaderTerm {
             new TreeSet<>(
                     Comparator.comparingLong(Command.ExpireHold::token)
                             .thenComparing(Command.ExpireHold::name));
+
+    /** The leader time at which the last review of sessions began. */
+    private long reviewNanos;
+
+    private boolean isReviewUnfinished;
+    private int expiriesLeftInTick;
+    private int sessionExpiriesInFlight;
+
     private List<KeepAlive> roundKeepAlives = List.of();
     private boolean isRoundInFlight;
 
@@ -99,9 +113,9 @@ final class LeaderTerm {
             LastHeard lastHeard,
             KeepAliveInbox keepAlives,
             Executor tickThread,
-            int maxExpiriesInFlight,
+            int maxExpiries,
             long nowNanos) {
-        this.maxExpiriesInFlight = maxExpiriesInFlight;
+        this.maxExpiries = maxExpiries;
         this.term = term;
         this.log = log;
         this.lastHeard = lastHeard;
@@ -266,14 +280,29 @@ final class LeaderTerm {
      * ones.
      */
     void reviewSessions(long leaderNanos) {
+        reviewNanos = leaderNanos;
+        expiriesLeftInTick = maxExpiries;
+        isReviewUnfinished = true;
+        continueReview();
+    }
+
+    /**
+     * Continues a review that is waiting for room in the {@link #SESSION_EXPIRY_WINDOW}. It keeps
+     * the time at which the review began, so a pause since then cannot make a session overdue.
+     */
+    void continueReview() {
+        if (!isReviewUnfinished) {
+            return;
+        }
         boolean supportsCheckpoints =
                 log.read(LockStateMachine::format) >= Command.Kind.CHECKPOINT_TTL.format();
-        Timer timer = timers.firstDue(leaderNanos);
-        while (timer != null
-                && expiringSessions.size() < maxExpiriesInFlight
-                && checkpoints.hasRoom()) {
-            review(timer, leaderNanos, supportsCheckpoints);
-            timer = timers.firstDue(leaderNanos);
+        while (sessionExpiriesInFlight < Math.min(SESSION_EXPIRY_WINDOW, maxExpiries)) {
+            Timer timer = timers.firstDue(reviewNanos);
+            if (timer == null || expiriesLeftInTick == 0 || !checkpoints.hasRoom()) {
+                isReviewUnfinished = false;
+                return;
+            }
+            review(timer, reviewNanos, supportsCheckpoints);
         }
     }
 
@@ -332,6 +361,8 @@ final class LeaderTerm {
         }
         Expiry expiry = previousExpiry == null ? new Expiry() : previousExpiry;
         expiry.isInFlight = true;
+        expiriesLeftInTick--;
+        sessionExpiriesInFlight++;
         expiringSessions.put(session, expiry);
         propose(
                 new Command.ExpireSession(session, lastCommand.get()),
@@ -339,6 +370,7 @@ final class LeaderTerm {
     }
 
     private void onExpiryVerdict(SessionId session, Verdict verdict) {
+        sessionExpiriesInFlight--;
         Expiry expiry = expiringSessions.get(session);
         if (expiry == null) {
             return;
@@ -356,7 +388,7 @@ final class LeaderTerm {
     // -- hold time limits
 
     void expireHolds(long clockMillis) {
-        int freeSlots = maxExpiriesInFlight - expiringHolds.size();
+        int freeSlots = maxExpiries - expiringHolds.size();
         for (Command.ExpireHold command : overdueHolds(clockMillis)) {
             if (freeSlots > 0 && expiringHolds.add(command)) {
                 freeSlots--;
@@ -377,7 +409,7 @@ final class LeaderTerm {
     }
 
     private List<Command.ExpireHold> overdueHolds(long clockMillis) {
-        return log.read(state -> state.overdueHolds(clockMillis, maxExpiriesInFlight));
+        return log.read(state -> state.overdueHolds(clockMillis, maxExpiries));
     }
 
     /**

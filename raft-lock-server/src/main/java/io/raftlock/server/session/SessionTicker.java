@@ -179,6 +179,7 @@ public final class SessionTicker {
         }
         long untilTickNanos = lastTickNanos + intervalNanos - nowNanos;
         if (leaderTerm != null) {
+            leaderTerm.continueReview();
             return leaderTerm.startRoundIfDue(nowNanos, untilTickNanos);
         }
         while (keepAlives.hasWaiting()) {

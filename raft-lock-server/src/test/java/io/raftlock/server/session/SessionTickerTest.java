@@ -42,17 +42,47 @@ class SessionTickerTest {
 
     @Test
     void massExpiryGoesOutInBoundedBatches() {
+        startMassExpiry();
+        assertThat(node.proposed).hasSize(64);
+        completeProposals(new Verdict.NotLeader());
+        tickFor(2_500);
+        assertThat(node.proposed).hasSize(2 * 64);
+    }
+
+    @Test
+    void massExpiryContinuesBetweenTicksUpToTheLimitPerTick() {
+        startMassExpiry();
+        for (int commit = 0; commit < 20; commit++) {
+            completeProposals(DONE);
+            ticker.turn(nowNanos);
+            assertThat(node.verdicts).hasSizeLessThanOrEqualTo(64);
+        }
+        assertThat(node.proposed).hasSize(64 + InternalLimits.STANDARD.expiries());
+    }
+
+    @Test
+    void expiriesWithAnUnknownOutcomeDoNotBlockTheOthers() {
+        startMassExpiry();
+        for (int commit = 0; commit < 20; commit++) {
+            completeProposals(new Verdict.Unknown("timed out"));
+            tickFor(50);
+        }
+        assertThat(node.proposed.stream().distinct()).hasSize(1_200);
+    }
+
+    private void startMassExpiry() {
         List<SessionRecord> sessions = new ArrayList<>();
         for (long id = 1; id <= 1_200; id++) {
             sessions.add(session(id));
         }
         lead(1, sessions);
         tickFor(TTL_MILLIS + 500);
-        assertThat(node.proposed).hasSize(InternalLimits.STANDARD.expiries());
+    }
+
+    private void completeProposals(Verdict verdict) {
         List<Consumer<Verdict>> inFlight = List.copyOf(node.verdicts);
-        inFlight.forEach(verdict -> verdict.accept(new Verdict.NotLeader()));
-        tickFor(2_500);
-        assertThat(node.proposed).hasSize(2 * InternalLimits.STANDARD.expiries());
+        node.verdicts.clear();
+        inFlight.forEach(callback -> callback.accept(verdict));
     }
 
     @Test
