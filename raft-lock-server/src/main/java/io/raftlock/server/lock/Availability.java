@@ -32,7 +32,8 @@ final class Availability {
     }
 
     /**
-     * Whether the request is for a single mutex whose name is not in use. This is the common case.
+     * Whether the request is for a single mutex, not a lock set, and its name is not in use. This
+     * is the common case.
      */
     boolean isUncontended(LockRequest request) {
         return request.mode().kind() == LockMode.Kind.MUTEX

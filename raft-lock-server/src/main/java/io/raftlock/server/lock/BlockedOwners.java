@@ -46,9 +46,9 @@ final class BlockedOwners {
     private final TreeSet<Owner> blockedHolders = new TreeSet<>();
 
     void add(Claim claim) {
-        if (claim.lock().terms().isUntimed()) {
+        if (claim.isUntimed()) {
             waits.put(new Wait(claim.owner(), claim.number()), claim);
-            for (long hold : claim.lock().terms().inUse()) {
+            for (long hold : claim.cachedHoldsInUse()) {
                 waitsByCachedHold.put(
                         new CachedHoldUse(claim.session(), hold, claim.number()), claim);
             }
@@ -56,9 +56,9 @@ final class BlockedOwners {
     }
 
     void remove(Claim claim) {
-        if (claim.lock().terms().isUntimed()) {
+        if (claim.isUntimed()) {
             waits.remove(new Wait(claim.owner(), claim.number()));
-            for (long hold : claim.lock().terms().inUse()) {
+            for (long hold : claim.cachedHoldsInUse()) {
                 waitsByCachedHold.remove(new CachedHoldUse(claim.session(), hold, claim.number()));
             }
         }

@@ -14,6 +14,7 @@ import java.util.List;
  *
  * @param number the acquire's request number within its session
  * @param lock the request: which locks to acquire, in which mode and for which owner
+ * @param extras the acquire options that {@code lock} has no component for
  */
 public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms extras) {
 
@@ -64,13 +65,23 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
         return lock.names();
     }
 
+    /** Whether this is a lock set: a request for several locks that are granted together. */
+    boolean isLockSet() {
+        return lock.isSet();
+    }
+
+    /** Returns the request numbers of the cached holds that the owner is using while it waits. */
+    List<Long> cachedHoldsInUse() {
+        return lock.terms().inUse();
+    }
+
     int lockCount() {
         return 1 + lock.terms().others().size();
     }
 
     /** Whether this claim declares that its owner is using the given cached hold while waiting. */
     boolean uses(Claim hold) {
-        return session.equals(hold.session) && lock.terms().inUse().contains(hold.number);
+        return session.equals(hold.session) && cachedHoldsInUse().contains(hold.number);
     }
 
     /**

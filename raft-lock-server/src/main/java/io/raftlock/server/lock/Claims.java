@@ -283,6 +283,7 @@ final class Claims {
                 hold == null
                         ? null
                         : hold.remainingReservation(clockMillis, chargedClient(session));
+        // Skip cached holds (those with spare tokens), whose duration includes idle time.
         if (hold != null && hold.sinceMillis() != 0 && hold.spare().isEmpty()) {
             heldMillis.add(clockMillis - hold.sinceMillis());
         }

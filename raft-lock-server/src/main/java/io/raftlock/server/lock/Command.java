@@ -202,7 +202,7 @@ public sealed interface Command {
      * A client request, deduplicated by its number so that it takes effect at most once.
      *
      * @param request the request in normalized form. A count-down or resize always has a lifetime,
-     *     which may be 0. The extra terms of an acquire are moved to {@code extras}
+     *     which may be 0. The extra options of an acquire are moved to {@code extras}
      */
     record Numbered(Request.Numbered request, ExtraTerms extras) implements Command {
         public Numbered {
@@ -338,7 +338,7 @@ public sealed interface Command {
         COUNT_DOWN(18, Snapshot.KINDS_FORMAT, Request.CountDown.class),
         OPEN_SESSION_OF_USER(19, Snapshot.KINDS_FORMAT, OpenSession.class),
         CHANGE_USER(20, Snapshot.KINDS_FORMAT, ChangeUser.class),
-        /** An acquire that caches its lock, names cached locks in use, or has extras. */
+        /** An acquire that caches its lock, names cached locks in use, or has extra options. */
         ACQUIRE_WITH_CACHING(21, Snapshot.RECALLS_FORMAT, Request.Acquire.class),
         RENEW_TOKENS(22, Snapshot.RECALLS_FORMAT, Request.RenewTokens.class),
         FORCE_RELEASE(23, Snapshot.RECALLS_FORMAT, ForceRelease.class),
@@ -351,13 +351,14 @@ public sealed interface Command {
         DELETE(28, Snapshot.LIFETIMES_FORMAT, Request.Delete.class),
         FORCE_DELETE(29, Snapshot.LIFETIMES_FORMAT, ForceDelete.class),
         FORCE_RELEASE_OF_SESSION(30, Snapshot.LIFETIMES_FORMAT, ForceRelease.class),
-        /** A quota of latches or of resized semaphores. */
+        /** Sets a quota on stored state: latches or resized semaphores. */
         SET_QUOTA_OF_STORED(31, Snapshot.LIFETIMES_FORMAT, SetQuota.class),
         RESTART_GRACE(32, Snapshot.LIFETIMES_FORMAT, RestartGrace.class),
         TRANSACT(33, Snapshot.LIFETIMES_FORMAT, Request.Transact.class),
         SET_KEY_LIMITS(34, Snapshot.LIFETIMES_FORMAT, SetKeyLimits.class),
         ATTRIBUTED(35, Snapshot.NESTING_FORMAT, Attributed.class),
         ANNOUNCE_CLOCK(36, Snapshot.NESTING_FORMAT, AnnounceClock.class),
+        /** Sets Redis key limits whose restore grace period differs from the maximum TTL. */
         SET_KEY_LIMITS_WITH_GRACE(37, Snapshot.NESTING_FORMAT, SetKeyLimits.class),
         MALFORMED(0, 1, Malformed.class);
 

@@ -81,7 +81,7 @@ final class FairQueue {
                     queue.largeRequests == null ? new LargeRequests() : queue.largeRequests;
             queue.largeRequests.add(claim, queue.lastPlace);
         }
-        queue.setCount += claim.lock().isSet() ? 1 : 0;
+        queue.setCount += claim.isLockSet() ? 1 : 0;
         return queue;
     }
 
@@ -95,7 +95,7 @@ final class FairQueue {
         if (queue.largeRequests != null) {
             queue.largeRequests.remove(claim, place.number());
         }
-        queue.setCount -= claim.lock().isSet() ? 1 : 0;
+        queue.setCount -= claim.isLockSet() ? 1 : 0;
         return queue;
     }
 

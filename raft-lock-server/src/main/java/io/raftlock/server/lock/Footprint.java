@@ -33,10 +33,10 @@ final class Footprint {
 
     private static final int CLAIM_BYTES = 104;
     private static final int MODE_BYTES = 24;
-    private static final int TERMS_BYTES = 56;
+    private static final int OPTIONS_BYTES = 56;
     private static final int LIST_BYTES = 48;
-    private static final int CACHED_LOCK_NAME_BYTES = 100;
-    private static final int EXTRA_TERM_BYTES = 200;
+    private static final int CACHED_HOLD_USE_BYTES = 100;
+    private static final int EXTRA_OPTION_BYTES = 200;
 
     private static final int HOLD_BYTES = 152;
     private static final int SHARED_HOLD_BYTES = 164;
@@ -102,7 +102,7 @@ final class Footprint {
                 + (long) claim.lockCount() * PLACE_IN_QUEUE_BYTES
                 + (claim.isUntimed() ? UNTIMED_WAIT_BYTES : 0)
                 + (claim.permits() > 1 ? LARGE_REQUEST_BYTES : 0)
-                + (claim.lock().isSet() ? SET_PASS_BYTES : 0);
+                + (claim.isLockSet() ? SET_PASS_BYTES : 0);
     }
 
     static long ofHold(Grant hold) {
@@ -125,19 +125,19 @@ final class Footprint {
      */
     private static long ofClaim(Claim claim) {
         LockRequest request = claim.lock();
-        AcquireTerms terms = request.terms();
+        AcquireTerms options = request.terms();
         long total = CLAIM_BYTES + ofText(request.metadata());
         if (request.mode().kind() != LockMode.Kind.MUTEX) {
             total += MODE_BYTES;
         }
-        if (terms.minHoldMillis() != 0 || terms.hasCaching() || request.isSet()) {
-            total += TERMS_BYTES;
+        if (options.minHoldMillis() != 0 || options.hasCaching() || claim.isLockSet()) {
+            total += OPTIONS_BYTES;
         }
-        total += (long) claim.extras().values().size() * EXTRA_TERM_BYTES;
-        if (!terms.inUse().isEmpty()) {
-            total += LIST_BYTES + (long) terms.inUse().size() * CACHED_LOCK_NAME_BYTES;
+        total += (long) claim.extras().values().size() * EXTRA_OPTION_BYTES;
+        if (!options.inUse().isEmpty()) {
+            total += LIST_BYTES + (long) options.inUse().size() * CACHED_HOLD_USE_BYTES;
         }
-        if (request.isSet()) {
+        if (claim.isLockSet()) {
             total += LIST_BYTES;
             for (LockName name : request.names()) {
                 total += ofName(name) + Integer.BYTES;

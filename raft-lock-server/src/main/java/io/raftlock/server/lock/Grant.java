@@ -67,8 +67,8 @@ public record Grant(
         return handover == null ? null : handover.value();
     }
 
-    /** Returns the client that set this Redis key, or null for any other hold. */
-    @Nullable String keyOwner() {
+    /** Returns the client that created this Redis key, or null for any other hold. */
+    @Nullable String keyCreator() {
         return handover == null || handover.value() == null ? null : handover.client();
     }
 

@@ -82,7 +82,7 @@ public final class Inventory {
         return Optional.of(listingRow(lock, hold == null ? List.of() : List.of(party(hold))));
     }
 
-    /** Returns the summary for a listing, with the oldest holder and no waiters. */
+    /** Returns the summary for a listing, with the oldest holder, if any, and no waiters. */
     static LockSummary listingRow(Lock lock, List<LockParty> holder) {
         return new LockSummary(
                 lock.name(), lock.kind(), holder, lock.holdCount(), List.of(), lock.waiterCount());
@@ -202,6 +202,7 @@ public final class Inventory {
     }
 
     private LockParty waitingParty(Claim wait) {
+        // Describe the wait as a hold without a token or a deadline.
         return party(new Grant(wait, 0, waitingSinceMillis.applyAsLong(wait), 0));
     }
 

@@ -58,7 +58,8 @@ final class KeyCommands {
      * not exist yet.
      */
     boolean mayCreateKey(KeyTransaction transaction) {
-        return transaction.taken().stream().anyMatch(name -> !exists(name));
+        List<LockName> requestedKeys = transaction.taken();
+        return requestedKeys.stream().anyMatch(name -> !exists(name));
     }
 
     /**
@@ -100,11 +101,12 @@ final class KeyCommands {
         List<@Nullable Grant> oldKeys = new ArrayList<>(names.size());
         names.forEach(name -> oldKeys.add(keyOf(name)));
         changes.forEach(change -> applyChange(at, session, names.get(change.key()), change));
-        if (rules.tracksLongestExpiry()) {
+        if (rules.tracksLongestKeyTtl()) {
             changes.forEach(change -> trackLongestTtl(keyOf(names.get(change.key()))));
         }
         if (changes.isEmpty()) {
-            transaction.taken().forEach(name -> claims.reports().failed(Claim.key(name)));
+            List<LockName> requestedKeys = transaction.taken();
+            requestedKeys.forEach(name -> claims.reports().failed(Claim.key(name)));
         }
         return new Outcome.Transacted(
                 new KeyResult(trueTests, !keysToCreate.isEmpty(), describe(transaction, oldKeys)));

@@ -47,7 +47,8 @@ public final class KeyReads {
     }
 
     /**
-     * Returns the request's result if applying it now would change nothing. Otherwise returns null.
+     * Returns the request's result if it is a no-op ("idle"): applying it now would change nothing.
+     * Returns null if the request has to go through the log.
      */
     public @Nullable KeyResult resultIfIdle(Request.Transact request, long nowMillis) {
         KeyTransaction transaction = request.transaction();

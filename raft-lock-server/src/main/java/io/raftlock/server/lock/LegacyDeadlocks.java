@@ -167,7 +167,7 @@ final class LegacyDeadlocks {
             if (waiter.equals(claim)) {
                 break;
             }
-            if (waiter.lock().terms().isUntimed()) {
+            if (waiter.isUntimed()) {
                 ahead.add(waiter);
             }
         }

@@ -179,10 +179,10 @@ final class Lock {
         if (holds == null) {
             return isHeldBy(owner) ? grant : null;
         }
-        Grant sharedHold = holds.of(owner, false);
+        Grant sharedHold = holds.of(owner, /* isWriter= */ false);
         return sharedHold != null && sharedHold.token() == token
                 ? sharedHold
-                : holds.of(owner, true);
+                : holds.of(owner, /* isWriter= */ true);
     }
 
     /** Returns the owner's holds: at most a read hold and a write hold. */
@@ -191,8 +191,8 @@ final class Lock {
                 holds == null
                         ? Stream.ofNullable(isHeldBy(owner) ? grant : null)
                         : Stream.concat(
-                                Stream.ofNullable(holds.of(owner, false)),
-                                Stream.ofNullable(holds.of(owner, true)));
+                                Stream.ofNullable(holds.of(owner, /* isWriter= */ false)),
+                                Stream.ofNullable(holds.of(owner, /* isWriter= */ true)));
         return ownerHolds.toList();
     }
 
@@ -249,7 +249,7 @@ final class Lock {
     boolean isUpgrade(Claim claim) {
         return holds != null
                 && claim.lock().mode().equals(LockMode.WRITE)
-                && holds.of(claim.owner(), false) != null;
+                && holds.of(claim.owner(), /* isWriter= */ false) != null;
     }
 
     /**
@@ -266,8 +266,9 @@ final class Lock {
             return grant == null;
         }
         LockMode mode = claim.lock().mode();
-        int own = mode.kind() == LockMode.Kind.READ_WRITE ? holds.permitsOf(claim.owner()) : 0;
-        return holds.permits() - own + mode.permits() <= holds.limit();
+        int ownPermits =
+                mode.kind() == LockMode.Kind.READ_WRITE ? holds.permitsOf(claim.owner()) : 0;
+        return holds.permits() - ownPermits + mode.permits() <= holds.limit();
     }
 
     // -- waiters

@@ -52,7 +52,7 @@ public final class LockScan {
      * Reads the next locks.
      *
      * @param after the cursor from the previous scan of the same state machine, or 0
-     * @param state runs a reader while no entry is applied
+     * @param state runs the given callback while no log entry is being applied
      */
     public static LockScan read(long after, Consumer<Consumer<Inventory>> state) {
         LockScan scan = new LockScan(after);

@@ -77,7 +77,7 @@ final class Locks {
 
     /** Starts tracking quota usage under the prefix. */
     void trackPrefix(String prefix) {
-        totals.prefixes().watch(prefix, byName.values(), totals.stored());
+        totals.prefixes().track(prefix, byName.values(), totals.stored());
     }
 
     /** See {@link LockChunks#copyAfter}. */
@@ -351,7 +351,7 @@ final class Locks {
     private void admitAndStore(Lock oldVersion, Lock newVersion, Admission admission) {
         Lock now = newVersion;
         for (Claim next = now.grantableWaiter(); next != null; next = now.grantableWaiter()) {
-            if (next.lock().isSet() && !isNextElsewhere(next, now.name())) {
+            if (next.isLockSet() && !isNextElsewhere(next, now.name())) {
                 break;
             }
             Grant newHold = admission.grant(next);
@@ -372,7 +372,7 @@ final class Locks {
             replace(oldVersion, now);
         }
         Claim head = now.isFree() ? now.head() : null;
-        if (head != null && head.lock().isSet()) {
+        if (head != null && head.isLockSet()) {
             noteBlocked(head);
         }
     }
@@ -388,7 +388,7 @@ final class Locks {
     }
 
     private void holdOtherLocks(Grant grant, LockName excludedLock) {
-        if (grant.claim().lock().isSet()) {
+        if (grant.claim().isLockSet()) {
             for (LockName name : grant.claim().names()) {
                 if (!name.equals(excludedLock)) {
                     Lock lock = get(name);

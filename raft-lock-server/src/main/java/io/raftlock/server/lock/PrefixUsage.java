@@ -18,7 +18,7 @@ final class PrefixUsage {
     private int[] lengths = {};
 
     /** Starts counting under a prefix. Scans all locks once. */
-    void watch(String prefix, Collection<Lock> locks, StoredIndex stored) {
+    void track(String prefix, Collection<Lock> locks, StoredIndex stored) {
         if (byPrefix.containsKey(prefix)) {
             return;
         }
@@ -34,7 +34,7 @@ final class PrefixUsage {
         updateLengths();
     }
 
-    void forget(String prefix) {
+    void untrack(String prefix) {
         byPrefix.remove(prefix);
         updateLengths();
     }

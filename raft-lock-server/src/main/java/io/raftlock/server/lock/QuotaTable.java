@@ -27,7 +27,11 @@ public final class QuotaTable {
     QuotaTable(List<Quota> changes) {
         changes.forEach(
                 quota -> quotas.put(new Key(quota.scope(), quota.name(), quota.resource()), quota));
-        quotas.values().removeIf(quota -> quota.most() == Quota.UNLIMITED);
+        quotas.values().removeIf(quota -> limitOf(quota) == Quota.UNLIMITED);
+    }
+
+    private static int limitOf(Quota quota) {
+        return quota.most();
     }
 
     QuotaTable with(Quota quota) {
@@ -55,8 +59,7 @@ public final class QuotaTable {
             // The empty name stands for the default quota of all clients.
             quota = quotas.get(new Key(scope, "", resource));
         }
-        // most() is the quota's limit.
-        if (quota == null || amount <= quota.most()) {
+        if (quota == null || amount <= limitOf(quota)) {
             return null;
         }
         // No formatter: the text is replicated, and must not depend on the node's locale.
@@ -65,7 +68,7 @@ public final class QuotaTable {
                 + "\" has reached its quota of "
                 + resource.name().toLowerCase(Locale.ROOT)
                 + ", which is "
-                + quota.most()
+                + limitOf(quota)
                 + ": use fewer, or raise it with \"raft-lock quotas set\"";
     }
 }

@@ -79,7 +79,7 @@ public final class Quotas {
         if (all.stream().anyMatch(each -> isForPrefix(each) && each.name().equals(quota.name()))) {
             locks.trackPrefix(quota.name());
         } else {
-            locks.totals().prefixes().forget(quota.name());
+            locks.totals().prefixes().untrack(quota.name());
         }
         return new Outcome.Done();
     }

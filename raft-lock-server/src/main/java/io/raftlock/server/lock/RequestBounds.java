@@ -23,10 +23,10 @@ final class RequestBounds {
                     && lock.mode().equals(LockMode.MUTEX);
         }
         return isDuration(maxHoldMillis)
-                && (isSingleLockWithoutMinHold(lock) || hasValidTerms(lock));
+                && (isSingleLockWithoutMinHold(lock) || hasValidOptions(lock));
     }
 
-    /** Whether the extra terms are valid for the request. */
+    /** Whether the extra acquire options are valid for the request. */
     static boolean areValidExtras(LockRequest lock, ExtraTerms extras) {
         long handOff = extras.get(ExtraTerm.HAND_OFF);
         return handOff == 0 || (handOff == 1 && lock.terms().isCached());
@@ -36,7 +36,7 @@ final class RequestBounds {
         return lock.terms().minHoldMillis() == 0 && !lock.isSet();
     }
 
-    private static boolean hasValidTerms(LockRequest lock) {
+    private static boolean hasValidOptions(LockRequest lock) {
         long minHoldMillis = lock.terms().minHoldMillis();
         boolean isMinHoldValid =
                 minHoldMillis == 0
@@ -44,7 +44,7 @@ final class RequestBounds {
                                 && canBeReserved(lock)
                                 && (lock.maxHoldMillis() == 0
                                         || minHoldMillis <= lock.maxHoldMillis()));
-        return isMinHoldValid && (!lock.isSet() || isValidSet(lock));
+        return isMinHoldValid && (!lock.isSet() || isValidLockSet(lock));
     }
 
     /** Whether this is a valid number of semaphore permits or a valid latch count. */
@@ -56,7 +56,7 @@ final class RequestBounds {
         return millis >= 0 && millis <= ProtocolLimits.MAX_HOLD_MILLIS;
     }
 
-    private static boolean isValidSet(LockRequest lock) {
+    private static boolean isValidLockSet(LockRequest lock) {
         List<LockName> names = lock.names();
         return lock.mode().equals(LockMode.MUTEX)
                 && names.size() <= ProtocolLimits.MAX_LOCKS_IN_SET

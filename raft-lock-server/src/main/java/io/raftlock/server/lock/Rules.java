@@ -75,7 +75,7 @@ final class Rules {
      * Whether the longest TTL of any Redis key is recorded. In format 6, the maximum TTL is the
      * restore grace period, so actual TTLs are not tracked.
      */
-    boolean tracksLongestExpiry() {
+    boolean tracksLongestKeyTtl() {
         return isAtLeastFormat7();
     }
 
@@ -96,9 +96,9 @@ final class Rules {
     }
 
     /**
-     * Whether reservations (holds without a session) carry a {@link Handover}. Before format 6,
-     * they count against no quota. Also, a hold that replaces a reservation does not inherit its
-     * minimum hold time, and cancelling that hold frees the lock.
+     * Whether a reservation (a hold without a session) records its client and minimum hold time, in
+     * a {@link Handover}. Before format 6, it counts against no quota. Also, a hold that replaces a
+     * reservation does not inherit its minimum hold time, and cancelling that hold frees the lock.
      */
     boolean tracksHandovers() {
         return isAtLeastFormat6();

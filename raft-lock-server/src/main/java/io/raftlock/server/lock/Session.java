@@ -248,7 +248,7 @@ final class Session {
     /** Whether the request's caller is known to hold a lock. */
     boolean callerHoldsAnyLock(Claim request) {
         return request.nestedIn() != 0
-                || !request.lock().terms().inUse().isEmpty()
+                || !request.cachedHoldsInUse().isEmpty()
                 || ownerHoldsAnyLock(request);
     }
 

@@ -34,7 +34,7 @@ final class SetQueues {
                 return Set.of();
             }
             if (head != null && !head.equals(claim)) {
-                if (!head.lock().isSet()) {
+                if (!head.isLockSet()) {
                     return Set.of();
                 }
                 sets.add(head);

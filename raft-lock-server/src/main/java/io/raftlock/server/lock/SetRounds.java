@@ -22,8 +22,9 @@ import java.util.stream.IntStream;
  * round begins.
  *
  * <p>Pauses grow until they outlast the holds of independent callers, which end without needing
- * another lock. The growth depends on how long callers were seen to be working, so idle time in one
- * pause does not inflate the next.
+ * another lock. The growth depends on how long callers were seen to be active: the length of the
+ * last round, and how far holds lasted into the pause. Idle time in one pause therefore does not
+ * inflate the next.
  */
 final class SetRounds {
     private static final long FIRST_PAUSE_MILLIS = 50;

@@ -214,7 +214,8 @@ final class StoredCommands {
     // -- deletion and expiry
 
     Outcome delete(LogPosition at, Request.Delete delete) {
-        return switch (delete.of()) {
+        LockMode.Kind kindToDelete = delete.of();
+        return switch (kindToDelete) {
             case LATCH -> deletionOutcome(deleteLatchIfAny(at, delete.name()));
             case SEMAPHORE -> deletionOutcome(deleteLimitIfAny(at, delete.name()));
             case MUTEX, READ_WRITE -> new Outcome.Refused(ErrorCode.MALFORMED);

@@ -39,7 +39,7 @@ final class WaitWalk {
         /** The owner's requests, and all later requests of the same session. */
         SESSION,
         /**
-         * Like {@link #SESSION}; for a Redis key, all requests that its user makes through the
+         * Like {@link #SESSION}; for a Redis key, all requests that its creator makes through the
          * Redis port.
          */
         CLIENT
@@ -51,8 +51,8 @@ final class WaitWalk {
     private final Scope scope;
     private final ArrayDeque<Iterator<Claim>> frontier = new ArrayDeque<>();
     private final Set<LockName> visitedLocks = new LinkedHashSet<>();
-    private final Set<String> visitedKeyOwners = new LinkedHashSet<>();
-    private final ArrayDeque<String> unfollowedKeyOwners = new ArrayDeque<>();
+    private final Set<String> visitedKeyCreators = new LinkedHashSet<>();
+    private final ArrayDeque<String> unfollowedKeyCreators = new ArrayDeque<>();
     private final TreeSet<Claim> visitedWaits = new TreeSet<>(Claim.ORDER);
 
     /**
@@ -77,7 +77,7 @@ final class WaitWalk {
         if (!hold.claim().session().equals(session.id())) {
             return scope == Scope.CLIENT
                     && session.isRedisSession()
-                    && session.usage().name().equals(hold.keyOwner());
+                    && session.usage().name().equals(hold.keyCreator());
         }
         return request.isFromHolderOf(hold)
                 || switch (scope) {
@@ -91,9 +91,9 @@ final class WaitWalk {
     /** Returns whether any reachable wait or hold matches, stopping at the first match. */
     boolean anyMatch(Claim start, Predicate<Claim> waitMatcher, Predicate<Grant> holdMatcher) {
         frontier.add(List.of(start).iterator());
-        while (!(frontier.isEmpty() && unfollowedKeyOwners.isEmpty()) && search.step()) {
+        while (!(frontier.isEmpty() && unfollowedKeyCreators.isEmpty()) && search.step()) {
             if (frontier.isEmpty()) {
-                followKeyOwner();
+                followKeyCreator();
                 continue;
             }
             if (!frontier.element().hasNext()) {
@@ -133,7 +133,7 @@ final class WaitWalk {
 
     private void follow(Grant hold) {
         if (hold.isReservation()) {
-            followKey(hold.keyOwner());
+            followKey(hold.keyCreator());
             return;
         }
         Claim holderWait = sessions.blockedOwners().waitOfHolder(hold);
@@ -157,18 +157,18 @@ final class WaitWalk {
         }
     }
 
-    private void followKey(@Nullable String owner) {
-        if (scope == Scope.CLIENT && owner != null && visitedKeyOwners.add(owner)) {
-            unfollowedKeyOwners.add(owner);
+    private void followKey(@Nullable String creator) {
+        if (scope == Scope.CLIENT && creator != null && visitedKeyCreators.add(creator)) {
+            unfollowedKeyCreators.add(creator);
         }
     }
 
     /**
-     * Adds to the frontier the waits of the next user who owns a visited Redis key. These waits are
-     * followed last, as a user may have many sessions.
+     * Adds to the frontier the waits of the next user who created a visited Redis key. These waits
+     * are followed last, as a user may have many sessions.
      */
-    private void followKeyOwner() {
-        meteredStream(sessions.ofRedisUser(unfollowedKeyOwners.remove()))
+    private void followKeyCreator() {
+        meteredStream(sessions.ofRedisUser(unfollowedKeyCreators.remove()))
                 .forEach(
                         session ->
                                 frontier.add(session.waitsBetween(0, Long.MAX_VALUE).iterator()));

@@ -59,9 +59,10 @@ final class Waits {
         }
         // Only an owner that others wait for can be part of a cycle.
         boolean holdsAnything =
-                session.ownerHoldsAnyLock(claim) || !claim.lock().terms().inUse().isEmpty();
+                session.ownerHoldsAnyLock(claim) || !claim.cachedHoldsInUse().isEmpty();
         BlockedOwners blocked = sessions.blockedOwners();
         List<Deadlocks.Link> cycle = List.of();
+        // The current search assumes that lock sets can be bypassed, which older formats forbid.
         if (rules.letsHoldersBypassSets()) {
             if (holdsAnything) {
                 cycle = Deadlocks.findCycle(claim, locks, blocked, budget.search());

@@ -6,7 +6,8 @@
  * <i>reservation</i> is a hold without a session. A <i>set</i> is a claim for several locks at
  * once. A <i>cached</i> hold is one that a client keeps between uses, until the cluster
  * <i>recalls</i> it. A <i>stamp</i> is the time that the leader writes into an entry, and the
- * <i>cluster clock</i> is the highest stamp applied.
+ * <i>cluster clock</i> is the highest stamp applied. The <i>terms</i> of an acquire are its
+ * options, and are unrelated to Raft terms.
  *
  * <h2>Applying the log</h2>
  *

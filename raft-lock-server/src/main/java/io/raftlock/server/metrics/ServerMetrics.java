@@ -365,8 +365,9 @@ public final class ServerMetrics implements AutoCloseable {
                     && !(entry.commands().get(i).request() instanceof Request.CancelAcquire cancel
                             && cancel.acquireNumber() != 0)) {
                 outcomesToCount.set(i, new Outcome.Done());
-            } else if (outcomesToCount.get(i) instanceof Outcome.Transacted done
-                    && done.result().hasTaken()) {
+            } else if (outcomesToCount.get(i) instanceof Outcome.Transacted transacted
+                    && transacted.result().hasTaken()) {
+                // The transaction created a Redis key. Only the kind of outcome is counted.
                 outcomesToCount.set(i, new Outcome.Granted(0, 0));
             }
         }
