@@ -16,7 +16,7 @@ import java.util.Objects;
  */
 public final class FailureText {
     private static final String WRONG_PORT = "does not speak the lock protocol";
-    private static final String ADVICE = "; clients need the client address of a node";
+    private static final String WRONG_PORT_ADVICE = "; clients need the client address of a node";
 
     /** The first byte of a TLS server's response to a plaintext client. */
     private static final byte TLS_ALERT = 21;
@@ -41,7 +41,7 @@ public final class FailureText {
             return TlsFailure.sentence(failure);
         }
         if (failure instanceof DecoderException) {
-            return WRONG_PORT + ADVICE;
+            return WRONG_PORT + WRONG_PORT_ADVICE;
         }
         return failure instanceof UnknownHostException
                 ? "unknown host"
@@ -57,10 +57,10 @@ public final class FailureText {
         if (bytes.readableBytes() >= Integer.BYTES && bytes.getInt(start) == HTTP_BYTES) {
             return WRONG_PORT
                     + ": it speaks HTTP, as the admin or API address of a node does"
-                    + ADVICE;
+                    + WRONG_PORT_ADVICE;
         }
         if (bytes.readableBytes() >= Integer.BYTES && bytes.getInt(start) == REDIS_BYTES) {
-            return WRONG_PORT + ": it speaks the Redis protocol" + ADVICE;
+            return WRONG_PORT + ": it speaks the Redis protocol" + WRONG_PORT_ADVICE;
         }
         if (!isEncrypted && bytes.isReadable() && bytes.getByte(start) == TLS_ALERT) {
             return "speaks TLS, which this client is not configured for; call tls(...) on the"
@@ -75,6 +75,6 @@ public final class FailureText {
                 + (isEncrypted
                         ? "a node without TLS does"
                         : "the raft address of a node does, or a load balancer without a live node"
-                                + ADVICE);
+                                + WRONG_PORT_ADVICE);
     }
 }

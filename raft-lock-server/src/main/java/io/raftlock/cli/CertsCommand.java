@@ -59,7 +59,7 @@ final class CertsCommand implements Callable<Integer> {
             required = true,
             paramLabel = "DIR",
             description = "Output directory. It is created if it does not exist.")
-    private @Nullable Path folder;
+    private @Nullable Path outputDirectory;
 
     @Parameters(
             paramLabel = "NODE=HOST",
@@ -82,7 +82,7 @@ final class CertsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path directory = Objects.requireNonNull(folder);
+        Path directory = Objects.requireNonNull(outputDirectory);
         nodes.keySet().forEach(CertsCommand::requireFileName);
         nodes.values().forEach(CertsCommand::parseHosts);
         clients.forEach(CertsCommand::requireFileName);
@@ -159,7 +159,8 @@ final class CertsCommand implements Callable<Integer> {
             }
         }
         TrialAuthority newAuthority = TrialAuthority.create(notBefore, notAfter);
-        write(directory, "ca", newAuthority.own());
+        Identity caIdentity = newAuthority.own();
+        write(directory, "ca", caIdentity);
         return newAuthority;
     }
 
@@ -220,14 +221,14 @@ final class CertsCommand implements Callable<Integer> {
     private static void createDirectory(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             createDirectory(Objects.requireNonNull(directory.getParent()));
-            FileOwner owner = FileOwner.of(directory);
+            FileOwner parentOwner = FileOwner.of(directory);
             // Check again: a path that ends in ".." exists once its parent has been created.
             if (!Files.isDirectory(directory)) {
                 Files.createDirectory(directory);
                 Files.setPosixFilePermissions(
                         directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-                // If root created the directory, transfer it to this owner.
-                owner.take(directory);
+                // When running as root, chown the new directory to the owner of its parent.
+                parentOwner.take(directory);
             }
         }
     }

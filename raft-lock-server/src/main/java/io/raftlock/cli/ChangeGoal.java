@@ -22,7 +22,8 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
             return Optional.of(add.member());
         }
         if (change instanceof MembershipChange.Replace replace) {
-            return Optional.of(replace.by());
+            MemberAddresses replacement = replace.by();
+            return Optional.of(replacement);
         }
         return change instanceof MembershipChange.Update update
                 ? Optional.of(update.member())
@@ -72,7 +73,7 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
     private boolean isVoterRunning(StatusReport report) {
         return report.answers().stream()
                 .filter(NodeAnswer.Up.class::isInstance)
-                .filter(node -> !((NodeAnswer.Up) node).isNotStarted())
+                .filter(node -> !((NodeAnswer.Up) node).isWaitingToJoin())
                 .flatMap(node -> initialMembers.entryOf(node).stream())
                 .map(Member::addresses)
                 .anyMatch(member -> intendedVoter().equals(Optional.of(member)));

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
  */
 record ClusterSplit(List<List<NodeAnswer.Up>> clusters) {
     /**
-     * Detects a split by comparing cluster ids, or leaders and members for nodes that report no
-     * cluster id.
+     * Detects a split by comparing cluster ids. Nodes that report no cluster id are compared by
+     * their leaders and members instead.
      */
     static Optional<ClusterSplit> find(List<NodeAnswer> answers) {
         List<NodeAnswer.Up> nodes =
@@ -35,7 +35,7 @@ record ClusterSplit(List<List<NodeAnswer.Up>> clusters) {
                                         Collectors.toList()));
         return byId.size() > 1
                 ? Optional.of(new ClusterSplit(List.copyOf(byId.values())))
-                : findByLeaders(nodes.stream().filter(node -> !node.isNotStarted()).toList());
+                : findByLeaders(nodes.stream().filter(node -> !node.isWaitingToJoin()).toList());
     }
 
     private static Optional<ClusterSplit> findByLeaders(List<NodeAnswer.Up> nodes) {

@@ -46,7 +46,7 @@ final class ConnectionOptions {
             description =
                     "Connect with TLS and trust the CAs in this PEM file. Default: RAFT_LOCK_CA,"
                             + " or else \"tls\" in the configuration.")
-    private @Nullable Path authority;
+    private @Nullable Path caOption;
 
     @Option(
             names = "--cert",
@@ -141,7 +141,7 @@ final class ConnectionOptions {
     }
 
     private @Nullable Path explicitCaFile() {
-        return optionOrVariable(authority, CA_VARIABLE);
+        return optionOrVariable(caOption, CA_VARIABLE);
     }
 
     private @Nullable Path certificate() {
@@ -160,7 +160,8 @@ final class ConnectionOptions {
 
     private NodeCalls callsAs(@Nullable Login caller) {
         if (!isEncrypted()) {
-            return new NodeCalls(caller, null, false, false);
+            return new NodeCalls(
+                    caller, null, /* isTlsOptional= */ false, /* hasCertificate= */ false);
         }
         Path caFile = caFile();
         Path certificateFile = certificate();

@@ -34,8 +34,8 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * Options and steps shared by {@code restore} and {@code recover}, which <em>found</em> (create) a
- * new cluster to replace a lost one.
+ * Options and steps shared by {@code restore} and {@code recover}. Both commands create a new
+ * cluster to replace a lost one, which is called <em>founding</em> a cluster.
  */
 final class FoundingOptions {
     private static final Duration MAX_GRACE = Duration.ofDays(30);
@@ -110,7 +110,7 @@ final class FoundingOptions {
      *
      * @throws CommandException if one of these members is running
      */
-    void requireNoneRunning(NodeConfig config, Snapshot backup, Output output)
+    void requireNoBackupMemberRunning(NodeConfig config, Snapshot backup, Output output)
             throws NodeStartException {
         List<String> configuredAddresses =
                 config.server().members().stream().map(member -> member.raft().toString()).toList();
@@ -213,7 +213,7 @@ final class FoundingOptions {
      * Prints what the new cluster inherits from the lost one, and which holders the restore grace
      * period does not cover.
      */
-    static void printContents(SurvivingState survivingState, long graceMillis, Output output) {
+    static void printRestoredContents(SurvivingState survivingState, long graceMillis, Output output) {
         RestoredContents contents = new RestoredContents(survivingState.state());
         contents.lines().forEach(output.messageWriter()::println);
         output.messageWriter().println(contents.gracePeriodWarning(graceMillis));

@@ -137,8 +137,8 @@ final class HistoryCommand extends LeaderCommand {
         Response.History page = null;
         int endedHoldCount = 0;
         do {
-            // Pages run from newest to oldest, starting at OPEN, the id of holds that have not
-            // ended.
+            // Pages run from newest to oldest. The first cursor is OPEN, the id shared by all holds
+            // that have not ended yet.
             HoldRecord.Id cursor = page == null ? HoldRecord.Id.OPEN : page.cursor();
             page =
                     readPage(

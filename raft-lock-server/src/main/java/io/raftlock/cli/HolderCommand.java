@@ -113,12 +113,17 @@ final class HolderCommand implements Callable<Integer> {
                         heldLock.clientHost(),
                         heldLock.clientPid(),
                         heldLock.metadata(),
-                        1,
+                        /* permits= */ 1,
                         Optional.of(heldLock.token()),
                         Optional.empty(),
                         Optional.empty());
         return new LockDetails(
-                heldLock.name(), 1, List.of(holder), 1, List.of(), heldLock.waiters());
+                heldLock.name(),
+                /* permits= */ 1,
+                List.of(holder),
+                /* holderCount= */ 1,
+                /* waiters= */ List.of(),
+                /* waiterCount= */ heldLock.waiters());
     }
 
     /**
@@ -164,7 +169,7 @@ final class HolderCommand implements Callable<Integer> {
         print(out, "token", oldestHolder.token().map(FencingToken::value).orElse(0L));
         print(out, "waiters", lock.waiterCount());
         oldestHolder.heldFor().ifPresent(time -> print(out, "held for", seconds(time)));
-        oldestHolder.left().ifPresent(time -> print(out, "ends in", seconds(time)));
+        oldestHolder.left().ifPresent(timeLeft -> print(out, "ends in", seconds(timeLeft)));
         if (lock.holderCount() > 1 || !lock.waiters().isEmpty()) {
             out.println();
             table(lock).lines().forEach(out::println);

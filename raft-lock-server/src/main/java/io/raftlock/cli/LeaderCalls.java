@@ -28,8 +28,8 @@ final class LeaderCalls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderCalls.class);
 
     /**
-     * How long to search for the leader. This covers an election, plus the time that the leader
-     * takes to find the node named in a membership change.
+     * How long to search for the leader. This allows for an election and, in a membership change,
+     * for the leader to locate the affected node.
      */
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(15);
 
@@ -54,7 +54,7 @@ final class LeaderCalls implements AutoCloseable {
     /** The node that served the last request. */
     private @Nullable HostPort leader;
 
-    private boolean areCredentialsChecked;
+    private boolean hasCheckedCredentials;
 
     /**
      * Creates an instance with the default search timeout.
@@ -163,7 +163,7 @@ final class LeaderCalls implements AutoCloseable {
      * Sends the request. Before the first request, warns if the cluster ignores the credentials.
      */
     private Response send(HostPort node, Request request, NodeCalls.Timeouts timeouts) {
-        if (calls.hasCredentials() && !areCredentialsChecked) {
+        if (calls.hasCredentials() && !hasCheckedCredentials) {
             // Ask the leader which user, if any, it has authenticated the caller as.
             Response credentialsResponse =
                     calls.sendToLeader(node, IgnoredCredentials.QUESTION, timeouts).join();
@@ -171,7 +171,7 @@ final class LeaderCalls implements AutoCloseable {
                     || isRefused(credentialsResponse, ErrorCode.DENIED)) {
                 return credentialsResponse;
             }
-            areCredentialsChecked = credentialsResponse instanceof Response.Users;
+            hasCheckedCredentials = credentialsResponse instanceof Response.Users;
             IgnoredCredentials.warning(calls.login(), credentialsResponse).ifPresent(LOG::warn);
         }
         return calls.sendToLeader(node, request, timeouts).join();

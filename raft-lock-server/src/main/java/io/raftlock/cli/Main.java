@@ -94,8 +94,9 @@ public final class Main {
         }
         // Shorten the JVM's DNS caching. This must happen before the first name is resolved.
         PeerResolver.forgetSoon();
-        // The JDK refuses callers whose server name (SNI) has an underscore, and a node has no use
-        // for that name. The property affects the whole JVM, so an embedded node must not set it.
+        // Ignore the server name (SNI) in TLS handshakes: a node does not need it, and the JDK
+        // rejects names that contain an underscore. The property affects the whole JVM, so an
+        // embedded node must not set it.
         System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
         CommandLine program =
                 commandLine(System.getenv(), args)
@@ -118,7 +119,7 @@ public final class Main {
         properties.putIfAbsent("io.netty.leakDetection.level", "disabled");
     }
 
-    /** Returns the program, set up to execute these arguments. */
+    /** Builds the picocli command line, with the subcommands that these arguments need. */
     static CommandLine commandLine(Map<String, String> environment, String... args) {
         CommandLine program = new CommandLine(new Main(), new Factory(environment));
         commandsFor(args).forEach(program::addSubcommand);

@@ -17,7 +17,7 @@ import java.util.Optional;
 record MembershipChangeRunner(StatusProbe probe, ChangeGoal goal, Output output) {
     /**
      * The time between status queries. It is short enough to feel responsive, but limits the load
-     * on the nodes, which summarize their whole state for a status.
+     * on the nodes: a query can make a node summarize its whole state.
      */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 

@@ -53,7 +53,7 @@ sealed interface NodeAnswer {
             Optional<Response.Progress> progress)
             implements NodeAnswer {
         /** The role of a node that does not take part in the cluster yet. */
-        private static final String NOT_STARTED = "UNINITIALIZED";
+        private static final String WAITING_TO_JOIN_ROLE = "UNINITIALIZED";
 
         /** Creates an answer without {@code view}, {@code info} and {@code progress}. */
         Up(
@@ -106,8 +106,8 @@ sealed interface NodeAnswer {
         }
 
         /** Whether the node is running but does not take part in the cluster yet. */
-        boolean isNotStarted() {
-            return status.role().equals(NOT_STARTED);
+        boolean isWaitingToJoin() {
+            return status.role().equals(WAITING_TO_JOIN_ROLE);
         }
 
         @Override

@@ -32,7 +32,8 @@ import java.util.concurrent.TimeoutException;
 /**
  * Sends requests to nodes. Each request normally gets its own connection, because an older node
  * closes the connection on an unknown request. Connections are reused only for requests to the
- * leader and for {@link Request.Inspection} requests, which come in long series. Thread-safe.
+ * leader and for {@link Request.Inspection} requests, which are often sent many times in a row.
+ * Thread-safe.
  */
 final class NodeCalls implements AutoCloseable {
     /** The failure reason for a node whose version does not support the request. */
@@ -120,6 +121,8 @@ final class NodeCalls implements AutoCloseable {
 
     private CompletableFuture<Response> send(
             HostPort node, Request request, Timeouts timeouts, boolean reusesConnection) {
+        // A node without TLS closes the connection during the TLS handshake. If TLS is optional,
+        // retry in plaintext.
         return send(node, request, timeouts, reusesConnection, tls)
                 .exceptionallyCompose(
                         failure ->
@@ -149,7 +152,7 @@ final class NodeCalls implements AutoCloseable {
                         ? ask(connection, request)
                         : open(connection, node, tlsClient, timeouts)
                                 .thenCompose(
-                                        greeting -> askIfWelcomed(connection, greeting, request));
+                                        greeting -> askIfHandshakeSucceeded(connection, greeting, request));
         return response.orTimeout(timeouts.total().toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete(
                         (answer, failure) -> {
@@ -215,7 +218,7 @@ final class NodeCalls implements AutoCloseable {
         }
     }
 
-    private static CompletableFuture<Response> askIfWelcomed(
+    private static CompletableFuture<Response> askIfHandshakeSucceeded(
             Connection connection, Response greeting, Request request) {
         if (greeting instanceof Response.Welcome) {
             return ask(connection, request);

@@ -54,8 +54,8 @@ final class Output {
     }
 
     /**
-     * Flushes the output, and returns whether a write has failed, as it does after {@code | head}
-     * exits.
+     * Flushes the output, and returns whether a write has failed, for example because the output is
+     * piped to {@code head}, which has exited.
      */
     boolean isClosed() {
         return out().checkError() || StandardOutput.stream().checkError();

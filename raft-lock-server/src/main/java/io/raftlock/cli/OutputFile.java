@@ -64,7 +64,9 @@ final class OutputFile implements AutoCloseable {
         if (isWorldWritable) {
             return;
         }
-        FileOwner.of(target).take(draft);
+        FileOwner targetOwner = FileOwner.of(target);
+        // Chown the draft. This does nothing unless the process runs as root.
+        targetOwner.take(draft);
         if (Files.exists(target)) {
             keepGroupAccess(Files.readAttributes(target, PosixFileAttributes.class));
         }

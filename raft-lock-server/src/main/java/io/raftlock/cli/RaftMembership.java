@@ -96,13 +96,13 @@ record RaftMembership(
     }
 
     private String describeNonMember(NodeAnswer node) {
-        if (node instanceof NodeAnswer.Up up && up.isNotStarted()) {
-            boolean hasMemberId =
+        if (node instanceof NodeAnswer.Up up && up.isWaitingToJoin()) {
+            boolean isIdInUse =
                     replicated.filter(members -> members.ids().contains(node.name())).isPresent();
             return "%s is waiting to be added: raft-lock members %s %s --raft %s --client %s"
                     .formatted(
                             node.label(),
-                            hasMemberId ? "update" : "add",
+                            isIdInUse ? "update" : "add",
                             node.label(),
                             node.raftAddress(),
                             node.endpoint().address());

@@ -74,7 +74,7 @@ final class RecoverCommand implements Callable<Integer> {
             long epochBase = foundingOptions.epochBase(survivingState);
             long graceMillis = foundingOptions.graceMillis(founder, survivingState);
             printSavedState(config, savedState, output.messageWriter());
-            FoundingOptions.printContents(survivingState, graceMillis, output);
+            FoundingOptions.printRestoredContents(survivingState, graceMillis, output);
             if (!skipsConfirmation) {
                 confirm(nodeConfig, foundingOptions);
             }

@@ -40,8 +40,8 @@ final class ReleaseCommand extends LeaderCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /**
-     * How long to wait by default after the revocation grace period ({@code --grace}). An
-     * unresponsive client keeps a cached lock until its session ends.
+     * How long to wait by default after the revocation grace period ({@code --grace}). The extra
+     * time is needed because an unresponsive client keeps a cached lock until its session ends.
      */
     private static final Duration DEFAULT_EXTRA_WAIT = Duration.ofMinutes(1);
 
@@ -204,10 +204,10 @@ final class ReleaseCommand extends LeaderCommand {
     }
 
     /**
-     * Returns whether an unlisted hold still exists after its deadline. With a token, this repeats
-     * the release request, which is refused once the hold is gone. With only a session, it lists
-     * the session's locks instead, because a repeated request would also end the session's later
-     * holds.
+     * Returns whether an unlisted hold still exists after its deadline. If {@code --session} is
+     * given without {@code --token}, this lists the session's locks, because repeating the release
+     * would also end the session's later holds. Otherwise it repeats the release request, which is
+     * refused once the hold is gone.
      */
     private boolean isExpiryPending(
             LeaderCalls leader, Request.ForceRelease request, long deadlineMillis)

@@ -95,7 +95,7 @@ record ReplicatedMembers(long version, List<Member> entries) {
      * balancer routes the two queries to different nodes.
      */
     private boolean isBehindLoadBalancer(NodeAnswer.Up node) {
-        return !node.isNotStarted()
+        return !node.isWaitingToJoin()
                 && entries.stream()
                         .map(Member::addresses)
                         .anyMatch(

@@ -65,10 +65,11 @@ final class RestoreCommand implements Callable<Integer> {
                 long graceMillis = foundingOptions.graceMillis(founder, survivingState);
                 foundingOptions.requireNoneRunning(nodeConfig, output);
                 if (!ignoresBackupMembers) {
-                    foundingOptions.requireNoneRunning(nodeConfig, backup.state(), output);
+                    foundingOptions.requireNoBackupMemberRunning(
+                            nodeConfig, backup.state(), output);
                 }
                 output.messageWriter().printf("The backup was taken at %s.%n", backup.taken());
-                FoundingOptions.printContents(survivingState, graceMillis, output);
+                FoundingOptions.printRestoredContents(survivingState, graceMillis, output);
                 FoundingOptions.createCluster(
                         config, founder, survivingState, epochBase, graceMillis, output);
                 return ExitCode.OK;

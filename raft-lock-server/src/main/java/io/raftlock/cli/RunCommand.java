@@ -167,9 +167,9 @@ final class RunCommand implements Callable<Integer> {
                         .sessionTtl(ttl)
                         .requestTimeout(REQUEST_TIMEOUT)
                         .build()) {
-            Wanted lock = mode.selectLock(client, name, options());
+            Wanted lockToAcquire = mode.selectLock(client, name, options());
             clusterOptions.checkEncryption(client);
-            return new LockedRun(lock, ttl, conflictCode, control, report)
+            return new LockedRun(lockToAcquire, ttl, conflictCode, control, report)
                     .run(command, isNonblocking ? Duration.ZERO : wait);
         }
     }

@@ -104,6 +104,7 @@ final class ServerCommand implements Callable<Integer> {
             return ExitCode.CANNOT_START;
         }
         NodeConfig nodeConfig = loader.node();
+        // Parse the log level only to validate it.
         Optional<LogLevel> unused = loader.logLevel();
         try {
             Preflight.checkForRestart(nodeConfig);
@@ -118,9 +119,9 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /**
-     * Ignores SIGHUP. Tools that rotate a daemon's files send SIGHUP to make it reload them, but a
-     * node needs no signal to do so. This uses reflection because the compiler's warning about
-     * {@code sun.misc} cannot be suppressed.
+     * Ignores SIGHUP, which would otherwise shut down the JVM. File rotation tools send it to make
+     * a daemon reload its files, but a node needs no signal for that. This uses reflection because
+     * the compiler's warning about {@code sun.misc} cannot be suppressed.
      */
     private static void ignoreHangup() {
         try {

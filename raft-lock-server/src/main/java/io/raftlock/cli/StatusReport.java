@@ -136,7 +136,7 @@ record StatusReport(List<NodeAnswer> answers) {
                         node ->
                                 node instanceof NodeAnswer.Up up
                                         && up.name().equals(id)
-                                        && !up.isNotStarted());
+                                        && !up.isWaitingToJoin());
     }
 
     /**
@@ -175,8 +175,8 @@ record StatusReport(List<NodeAnswer> answers) {
     }
 
     /**
-     * Whether this node was definitely not queried. An unreachable node with an unknown id could be
-     * any node.
+     * Whether the node with this id was definitely not queried. Returns false if an unreachable
+     * node has an unknown id, because it could be that node.
      */
     private boolean wasNotQueried(String id) {
         return !id.isEmpty()

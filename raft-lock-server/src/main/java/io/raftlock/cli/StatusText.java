@@ -30,7 +30,7 @@ final class StatusText {
 
     // Shown in place of the role.
     private static final String NON_MEMBER = "NON-MEMBER";
-    private static final String NOT_ADDED = "WAITING";
+    private static final String WAITING_TO_JOIN = "WAITING";
 
     private final StatusReport report;
     private final RaftMembership membership;
@@ -98,8 +98,8 @@ final class StatusText {
     private Optional<String> membershipLabel(NodeAnswer answer) {
         if (membership.nonMembers().contains(answer)) {
             return Optional.of(
-                    answer instanceof NodeAnswer.Up up && up.isNotStarted()
-                            ? NOT_ADDED
+                    answer instanceof NodeAnswer.Up up && up.isWaitingToJoin()
+                            ? WAITING_TO_JOIN
                             : NON_MEMBER);
         }
         return membership

@@ -13,12 +13,12 @@ final class TextTable {
     private static final String GAP = "  ";
 
     /**
-     * Cells up to this length always widen their column; cells longer than {@link #LONG_CELL} never
-     * do. A cell in between does if it is at most twice the column's median length.
+     * Cells up to this length always widen their column. A longer cell does so only if its length
+     * is at most twice the column's median, and at most {@link #MAX_COLUMN_WIDTH}.
      */
-    private static final int SHORT_CELL = 32;
+    private static final int SHORT_CELL_LENGTH = 32;
 
-    private static final int LONG_CELL = 80;
+    private static final int MAX_COLUMN_WIDTH = 80;
 
     private final List<List<String>> rows = new ArrayList<>();
     private final Collection<String> numericColumns;
@@ -67,7 +67,7 @@ final class TextTable {
         for (int column = 0; column < widths.length; column++) {
             int[] lengths = sortedLengths(column);
             int median = lengths.length == 0 ? 0 : lengths[(lengths.length - 1) / 2];
-            int limit = Math.min(LONG_CELL, Math.max(SHORT_CELL, 2 * median));
+            int limit = Math.min(MAX_COLUMN_WIDTH, Math.max(SHORT_CELL_LENGTH, 2 * median));
             widths[column] = Math.max(widths[column], rows.get(0).get(column).length());
             for (int length : lengths) {
                 if (length <= limit) {

@@ -17,7 +17,7 @@ import java.util.function.Function;
 /** Options that select the user to authenticate as. */
 final class UserOptions {
     private static final String USER_VARIABLE = "RAFT_LOCK_USER";
-    private static final String FILE_VARIABLE = "RAFT_LOCK_SECRET_FILE";
+    private static final String SECRET_FILE_VARIABLE = "RAFT_LOCK_SECRET_FILE";
 
     @Option(
             names = "--user",
@@ -44,13 +44,13 @@ final class UserOptions {
                         .or(() -> variables.apply(USER_VARIABLE).map(String::strip));
         Optional<Path> file =
                 Optional.ofNullable(secretFile)
-                        .or(() -> variables.apply(FILE_VARIABLE).map(Path::of));
+                        .or(() -> variables.apply(SECRET_FILE_VARIABLE).map(Path::of));
         if (user.isPresent() != file.isPresent()) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     user.isPresent()
                             ? "the user \"%s\" needs a secret: pass --secret-file FILE or set %s"
-                                    .formatted(user.get(), FILE_VARIABLE)
+                                    .formatted(user.get(), SECRET_FILE_VARIABLE)
                             : "the secret in %s needs a user: pass --user NAME or set %s"
                                     .formatted(file.get(), USER_VARIABLE));
         }

@@ -41,8 +41,9 @@ final class LeaderTerm {
     static final long ROUND_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /**
-     * The maximum number of session expiries in flight, and so the number that a client's command
-     * may have to wait behind. Busy nodes commit more slowly, which slows a mass expiry down.
+     * The maximum number of session expiries in flight. It limits how many expiries can be queued
+     * ahead of a client's command. It also paces a mass expiry: busy nodes commit more slowly, so
+     * new expiries are proposed more slowly.
      */
     static final int SESSION_EXPIRY_WINDOW = 64;
 
@@ -90,7 +91,10 @@ final class LeaderTerm {
                     Comparator.comparingLong(Command.ExpireHold::token)
                             .thenComparing(Command.ExpireHold::name));
 
-    /** The leader time at which the last review of sessions began. */
+    /**
+     * The leader time against which the current {@linkplain #reviewSessions review} checks session
+     * deadlines.
+     */
     private long reviewNanos;
 
     private boolean isReviewUnfinished;
@@ -287,8 +291,9 @@ final class LeaderTerm {
     }
 
     /**
-     * Continues a review that is waiting for room in the {@link #SESSION_EXPIRY_WINDOW}. It keeps
-     * the time at which the review began, so a pause since then cannot make a session overdue.
+     * Continues a review that stopped because the {@link #SESSION_EXPIRY_WINDOW} was full.
+     * Deadlines are still checked against {@link #reviewNanos}, so a process pause since the review
+     * began cannot make a session overdue.
      */
     void continueReview() {
         if (!isReviewUnfinished) {

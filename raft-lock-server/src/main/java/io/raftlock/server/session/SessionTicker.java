@@ -232,10 +232,10 @@ public final class SessionTicker {
     }
 
     /**
-     * Returns how much of the next pause counts as leader time. A starved process reads its sockets
-     * between pauses, and would keep dead sessions for many TTLs if it excluded every pause. The
-     * amount is fixed in advance, so that the timestamp of a keep-alive read after the pause
-     * already includes that amount.
+     * Returns how much of the next pause counts as leader time: none, unless the process is
+     * starved. A starved process still reads keep-alives between pauses, and excluding every pause
+     * would keep dead sessions open for many TTLs. The amount is fixed before the pause, so that it
+     * is already included in the timestamp of a keep-alive read right after the pause.
      */
     private long countedPauseNanos() {
         return starvationNanos >= STARVATION_THRESHOLD_NANOS ? STARVED_PAUSE_NANOS : 0;

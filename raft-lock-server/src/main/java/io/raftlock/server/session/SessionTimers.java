@@ -57,8 +57,8 @@ final class SessionTimers {
     }
 
     /** Returns the timer that is due first, or null if none is due yet. */
-    @Nullable Timer firstDue(long nowNanos) {
+    @Nullable Timer firstDue(long leaderNanos) {
         Timer first = byDueTime.isEmpty() ? null : byDueTime.first();
-        return first != null && first.dueNanos() - nowNanos <= 0 ? first : null;
+        return first != null && first.dueNanos() - leaderNanos <= 0 ? first : null;
     }
 }
