@@ -104,7 +104,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
                 nodeConfig.redis().maxTtl().toMillis(),
                 nodeConfig.redis().allowsNoExpiry(),
                 nodeConfig.redisRestoreGrace().toMillis(),
-                0);
+                /* longestMillis= */ 0);
     }
 
     @Override

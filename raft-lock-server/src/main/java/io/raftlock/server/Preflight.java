@@ -37,7 +37,7 @@ public final class Preflight {
      * @throws ConfigException naming the first key whose value cannot be used
      */
     public static void check(NodeConfig nodeConfig) {
-        checkResources(nodeConfig, true);
+        checkResources(nodeConfig, /* requiresFreePorts= */ true);
     }
 
     /**
@@ -46,7 +46,7 @@ public final class Preflight {
      * data directory belongs to this node, and that RocksDB loads.
      */
     public static void checkForRestart(NodeConfig nodeConfig) throws NodeStartException {
-        checkResources(nodeConfig, false);
+        checkResources(nodeConfig, /* requiresFreePorts= */ false);
         ServerConfig config = nodeConfig.server();
         for (String host : GroupSetup.certificateHosts(config)) {
             config.tls().ifPresent(tls -> NodeTls.checkHost(tls, host));

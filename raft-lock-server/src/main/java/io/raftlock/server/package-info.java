@@ -1,3 +1,4 @@
+/** Assembles a node from its parts. {@link io.raftlock.server.RaftLockServer} starts one. */
 @NullMarked
 package io.raftlock.server;
 

@@ -36,7 +36,7 @@ public final class ConfigKeys {
 
     /**
      * The minimum value of {@code hold-format}, the setting that caps the log format during an
-     * upgrade. A restore cannot write an older format.
+     * upgrade. It is the oldest format that a restore can write.
      */
     private static final int MIN_HOLD_FORMAT = 6;
 
@@ -148,13 +148,13 @@ public final class ConfigKeys {
         return List.copyOf(SETTINGS);
     }
 
-    /** Registers a key that {@link ConfigValues} reads explicitly. */
+    /** Registers a key's name, so that the key is accepted in a configuration. */
     private static <T> ConfigKey<T> declare(ConfigKey<T> key) {
         NAMES.add(key.name());
         return key;
     }
 
-    /** Registers a key whose value is read with {@link NodeConfig#get}. */
+    /** Like {@link #declare}, and also makes the value available from {@link NodeConfig#get}. */
     private static <T> ConfigKey<T> setting(ConfigKey<T> key) {
         SETTINGS.add(key);
         return declare(key);

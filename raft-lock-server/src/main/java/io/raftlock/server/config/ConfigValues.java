@@ -124,8 +124,8 @@ final class ConfigValues {
         }
         try {
             String expanded = expansion.apply(key.name(), text);
-            // Reject spaces around data-dir rather than strip them: a directory whose name includes
-            // the spaces may already hold data.
+            // Keep the spaces around data-dir, so that its parser rejects them. Stripping them is
+            // unsafe: a directory whose name includes the spaces may already hold data.
             boolean keepsSpaces = key.name().equals(ConfigKeys.DATA_DIR.name());
             return key.parse(keepsSpaces ? expanded : ValueText.strip(expanded));
         } catch (IllegalArgumentException error) {

@@ -81,7 +81,8 @@ final class ConfigYaml {
 
     private static void rejectExplicitNulls(KeyLocations locations) {
         for (String key : locations.nulls()) {
-            if (!key.endsWith("]")) {
+            boolean isListEntry = key.endsWith("]");
+            if (!isListEntry) {
                 throw new ConfigException(
                         key, "found null, expected a value: set one, or remove the key");
             }

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The line of each key in a YAML text, for messages about its value. */
+/**
+ * The line of each key in a YAML text, for error messages. Also records the keys whose values are
+ * explicit nulls, or start like an alias, anchor or tag.
+ */
 final class KeyLocations {
     private static final Pattern NULL = Pattern.compile("~|null|Null|NULL");
 

@@ -2,7 +2,7 @@ package io.raftlock.server.config;
 
 import io.raftlock.protocol.OneLine;
 
-/** Makes text from clients, which can be anything, safe to print. */
+/** Makes untrusted text safe to print. */
 public final class PrintableText {
     private PrintableText() {}
 

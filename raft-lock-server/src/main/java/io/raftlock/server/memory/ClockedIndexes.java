@@ -41,8 +41,8 @@ final class ClockedIndexes implements LongUnaryOperator {
     }
 
     /**
-     * Returns the index of the next entry. Waits until the clock has passed that index, so that any
-     * cluster started later issues higher tokens.
+     * Returns the index of the next entry. Waits until the time that the index represents has
+     * passed, so that any cluster started later issues higher tokens.
      */
     @Override
     public long applyAsLong(long lastIndex) {

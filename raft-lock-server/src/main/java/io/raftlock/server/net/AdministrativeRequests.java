@@ -207,7 +207,7 @@ final class AdministrativeRequests {
                                 && !(done.outcome() instanceof Outcome.Refused)) {
                             audit(action);
                         }
-                        answers.answer(from, callId, 0, verdict);
+                        answers.answer(from, callId, /* number= */ 0, verdict);
                     });
         }
 
@@ -334,7 +334,7 @@ final class AdministrativeRequests {
             if (failure == null) {
                 answer(new Response.Deleted(result.deleted().size()));
             } else {
-                answers.answer(from, callId, 0, failure);
+                answers.answer(from, callId, /* number= */ 0, failure);
             }
         }
 
@@ -373,6 +373,7 @@ final class AdministrativeRequests {
                                                         new QuotaUsage(
                                                                 quota, state.quotas().used(quota)))
                                         .toList());
+        // Add the usage that only the leader counts: connections and in-flight requests.
         return new Response.Quotas(
                 replicatedUsage.stream()
                         .map(

@@ -59,6 +59,8 @@ final class Answers {
     /**
      * Sends the result of a proposed command. If the command was applied, the response waits for
      * the next flush; otherwise it is sent immediately.
+     *
+     * @param number the request number, or 0 if the request has none
      */
     void answer(ClientConnection to, long callId, long number, Verdict verdict) {
         switch (verdict.kind()) {

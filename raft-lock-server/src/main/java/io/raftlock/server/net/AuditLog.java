@@ -18,7 +18,7 @@ final class AuditLog {
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** The maximum number of denials logged per user per minute. */
-    static final int MAX_LINES = 100;
+    static final int MAX_DENIALS_PER_MINUTE = 100;
 
     /**
      * The number of names counted separately. Further names share one counter, because
@@ -40,16 +40,16 @@ final class AuditLog {
         LOG.info("{} from {}: {}", OneLine.of(actor), caller.address(), OneLine.of(action));
     }
 
-    /** Logs a denied request, subject to the rate limit of {@link #MAX_LINES}. */
+    /** Logs a denied request, subject to the rate limit of {@link #MAX_DENIALS_PER_MINUTE}. */
     void denied(Caller caller, String reason) {
         int count = countDenial(caller.name(), System.nanoTime());
-        if (count <= MAX_LINES) {
+        if (count <= MAX_DENIALS_PER_MINUTE) {
             LOG.warn(
                     "denied {} from {}: {}{}",
                     OneLine.of(caller.name()),
                     caller.address(),
                     OneLine.of(reason),
-                    count < MAX_LINES ? "" : "; further refusals in this minute are not logged");
+                    count < MAX_DENIALS_PER_MINUTE ? "" : "; further refusals in this minute are not logged");
         }
     }
 

@@ -206,6 +206,8 @@ public final class ClientListener implements AutoCloseable {
             Channel channel, ChannelHandler stallGuard, ChannelHandler requestHandler) {
         ChannelPipeline pipeline = channel.pipeline();
         if (!channel.hasAttr(Origin.FORWARDED)) {
+            // On a TLS port, the first handler starts the handshake. If it rejects a plaintext
+            // client, the request handler is replaced by one that explains the refusal.
             pipeline.addLast(
                     tls == null
                             ? new PlainPort("client port")

@@ -70,7 +70,7 @@ final class DeferredTries {
         Try attempt =
                 log.read(
                                 state ->
-                                        add(
+                                        registerIfDeferred(
                                                 new Try(
                                                         from,
                                                         state.cachedHolds(request, names),
@@ -94,9 +94,10 @@ final class DeferredTries {
     }
 
     /**
-     * Registers the try if it has to wait. Returns the try, or empty if there is no room for it.
+     * Registers the try if it has to wait for cached holds. Returns the try, whether or not it has
+     * to wait, or empty if it has to wait and too many tries are already deferred.
      */
-    private Optional<Try> add(Try attempt) {
+    private Optional<Try> registerIfDeferred(Try attempt) {
         if (!attempt.cachedHolds.isEmpty()) {
             if (pendingTries.size() >= capacity) {
                 return Optional.empty();

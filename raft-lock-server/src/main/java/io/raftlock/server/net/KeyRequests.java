@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Serves the Redis port's requests that may not need a log entry. For use by any thread. */
+/** Serves Redis requests without a log entry where possible. For use by any thread. */
 final class KeyRequests {
     private final ReplicatedLog log;
     private final NodeClock clock;
@@ -73,9 +73,9 @@ final class KeyRequests {
             ClientConnection from, long callId, Request.Transact request, LockStateMachine state) {
         KeyResult result = resultIfReadOnly(state, request);
         if (result != null) {
-            // Nothing changed, so none of the keys that the transaction tried to acquire was
-            // granted.
-            request.transaction().taken().forEach(failedTryObserver);
+            // Nothing changed, so none of these keys was granted.
+            List<LockName> keysToAcquire = request.transaction().taken();
+            keysToAcquire.forEach(failedTryObserver);
             return new Response.Transacted(result);
         }
         from.schedule(
@@ -87,6 +87,7 @@ final class KeyRequests {
         return null;
     }
 
+    /** Returns the result of a transaction that changes nothing, or null if it needs the log. */
     private @Nullable KeyResult resultIfReadOnly(LockStateMachine state, Request.Transact request) {
         return state.keyReads().resultIfIdle(request, clock.clusterMillis());
     }
@@ -106,7 +107,8 @@ final class KeyRequests {
     private Response versions(
             ClientConnection from, Request.ReadVersions request, LockStateMachine state) {
         List<LockName> names = request.names();
-        if (state.lastCommand(request.session()).isEmpty()) {
+        boolean isSessionOpen = state.lastCommand(request.session()).isPresent();
+        if (!isSessionOpen) {
             return Answers.refused(ErrorCode.SESSION_EXPIRED);
         }
         if (!state.keyReads().mayUse(request.session(), names)) {

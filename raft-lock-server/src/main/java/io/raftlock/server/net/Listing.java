@@ -34,14 +34,14 @@ record Listing(
         ToLongFunction<Claim> waitingSinceMillis,
         LongConsumer readNanosObserver) {
     /**
-     * The maximum number of holders, and of waiters, per lock in the wait graph. One lock then fits
-     * in a response even with the longest strings.
+     * The maximum number of holders, and of waiters, per lock in the wait graph. With this
+     * limit, one lock fits in a response even if all its strings have the maximum length.
      */
     private static final int MAX_PARTIES = 8;
 
     /**
-     * Returns a page of locks. The cursor includes the term, because each node numbers its locks
-     * differently.
+     * Returns a page of locks. The cursor includes the Raft term, because its position is valid
+     * only on the leader that issued it.
      */
     Response locks(Request.ListLocks request) {
         String cursorPrefix = log.leadership().term() + "-";
@@ -106,6 +106,7 @@ record Listing(
                 session -> !mayInspectAll && !session.user().equals(user.name());
         int limit = request.most();
         Page<SessionSummary> page = Page.ofSessions(limit);
+        // Skips hidden sessions, and returns false only when the page is full.
         Predicate<SessionSummary> addToPage = isHidden.or(page::add);
         OptionalLong next =
                 read(inventory -> inventory.sessions(startAfter, silentMillis, addToPage));

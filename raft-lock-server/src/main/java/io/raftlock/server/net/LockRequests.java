@@ -120,7 +120,8 @@ final class LockRequests {
         } else if (command.request() instanceof Request.Acquire acquire) {
             acquire(from, callId, command, acquire);
         } else if (command.request() instanceof Request.Transact transact) {
-            transact(from, callId, command, transact.transaction().taken());
+            List<LockName> keysToAcquire = transact.transaction().taken();
+            transact(from, callId, command, keysToAcquire);
         } else {
             memory.offer(command, verdict -> answer(from, callId, command, verdict));
         }
@@ -144,7 +145,7 @@ final class LockRequests {
     }
 
     /**
-     * Removes the optional features of an acquire that a member or the client is too old to
+     * Removes the optional features ("terms") of an acquire that a member or the client is too old to
      * support.
      */
     private Command.Numbered withoutUnsupportedOptions(
@@ -190,8 +191,8 @@ final class LockRequests {
             }
         }
         long arrivalNanos = clock.nanos();
-        // A request for another kind of lock cannot queue behind a cached mutex, so it is treated
-        // as non-blocking.
+        // Only a mutex acquire can queue behind a cached mutex. An acquire in any other mode is
+        // therefore deferred like a non-blocking one, even if it is willing to queue.
         boolean isTry = !(acquire.queue() && acquire.lock().mode().equals(LockMode.MUTEX));
         proposeWithinQuota(
                 from,

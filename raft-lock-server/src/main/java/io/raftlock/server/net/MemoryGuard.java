@@ -13,6 +13,7 @@ import io.raftlock.server.log.Verdict;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -94,6 +95,7 @@ final class MemoryGuard {
 
     private Decision decide(LockStateMachine state, Command command) {
         observe(state);
+        // Even when there is no room, admit a command that adds nothing to the state.
         if (hasRoom()
                 || !(command.request() instanceof Request.TakeUp || state.addsState(command))) {
             return Decision.ADMIT;
@@ -143,14 +145,16 @@ final class MemoryGuard {
     static long maxBytesAdded(Command command) {
         if (command.request() instanceof Request.Acquire acquire) {
             long bytes = bytes(acquire.lock().name()) + bytes(acquire.lock().metadata());
-            for (LockName other : acquire.lock().terms().others()) {
+            List<LockName> restOfLockSet = acquire.lock().terms().others();
+            for (LockName other : restOfLockSet) {
                 bytes += bytes(other);
             }
             return bytes;
         }
         if (command.request() instanceof Request.Transact transact) {
             long bytes = 0;
-            for (LockName name : transact.transaction().taken()) {
+            List<LockName> keysToAcquire = transact.transaction().taken();
+            for (LockName name : keysToAcquire) {
                 bytes += bytes(name) + KeyTransaction.MAX_VALUE_BYTES;
             }
             return bytes;

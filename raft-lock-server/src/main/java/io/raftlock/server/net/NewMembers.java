@@ -17,11 +17,11 @@ final class NewMembers {
     /**
      * Returns the members' addresses, or null if they are unknown, not requested, or unchanged.
      *
-     * @param clientVersion the membership version that the client has
+     * @param knownVersion the membership version that the client has
      */
-    static @Nullable ClientAddresses of(Membership membership, long clientVersion) {
-        if (clientVersion == RequestFrame.NOT_ASKED
-                || clientVersion == membership.version()
+    static @Nullable ClientAddresses of(Membership membership, long knownVersion) {
+        if (knownVersion == RequestFrame.NOT_ASKED
+                || knownVersion == membership.version()
                 || !membership.isKnown()) {
             return null;
         }

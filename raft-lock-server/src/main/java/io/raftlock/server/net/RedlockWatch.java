@@ -78,6 +78,7 @@ final class RedlockWatch {
         }
     }
 
+    /** Returns the client host of the attempt, or an empty string if its session has ended. */
     private String hostOf(AcquireAttempt attempt) {
         return log.read(
                 state ->

@@ -107,7 +107,8 @@ public final class RequestRouter {
     }
 
     /**
-     * Returns whether this node still tracks the session through the given {@link SessionPresence}.
+     * Returns whether the given {@link SessionPresence} is still current: the session has not
+     * ended, and this node has not stepped down since the session attached.
      */
     boolean isOpen(SessionId session, SessionPresence presence) {
         return sessions.isOpen(session, presence);

@@ -99,7 +99,7 @@ final class SessionCalls {
                 && refused.code() == ErrorCode.LIMIT_REACHED) {
             from.send(callId, OlderVersions.sessionLimitRefusal(from, refused.detail()));
         } else {
-            answers.answer(from, callId, 0, verdict);
+            answers.answer(from, callId, /* number= */ 0, verdict);
         }
     }
 
@@ -111,7 +111,7 @@ final class SessionCalls {
         if (log.read(state -> state.isSecretWrong(request.session(), request.secret()))) {
             from.send(callId, permissions.denied(from.caller(), RefusalText.of(ErrorCode.DENIED)));
         } else if (log.read(state -> state.lastCommand(request.session()).isPresent())) {
-            // Only an open session has a last command.
+            // The session is open, because the state keeps a last command only for open sessions.
             confirmAttach(from, callId, request.session());
         } else {
             // A newer leader may know the session. Use a keep-alive to confirm leadership before
@@ -151,7 +151,7 @@ final class SessionCalls {
     void closeSession(ClientConnection from, long callId, Request.CloseSession request) {
         log.propose(
                 new Command.CloseSession(request.session(), request.secret()),
-                verdict -> answers.answer(from, callId, 0, verdict));
+                verdict -> answers.answer(from, callId, /* number= */ 0, verdict));
     }
 
     /**
@@ -165,7 +165,7 @@ final class SessionCalls {
                 log.read(LockStateMachine::format) >= attributedClose.requiredFormat()
                         ? attributedClose
                         : close,
-                verdict -> answers.answer(from, callId, 0, verdict));
+                verdict -> answers.answer(from, callId, /* number= */ 0, verdict));
     }
 
     void keepAlive(ClientConnection from, RequestFrame frame, Request.KeepAlive request) {

@@ -51,7 +51,7 @@ import java.util.function.LongSupplier;
  *
  * <ul>
  *   <li>It cancels only an acquire that it saw waiting and never reported as granted.
- *   <li>From then on, it hides any grant of that acquire from keep-alives.
+ *   <li>Once it decides to cancel, it hides any grant of that acquire from keep-alives.
  *   <li>It proposes the cancel only in its own term.
  * </ul>
  *
@@ -138,6 +138,7 @@ final class UncollectedAcquires {
     void cancelled(Request.CancelAcquire cancel) {
         if (cancel.number() > HttpNumbers.LOWEST) {
             synchronized (this) {
+                // A spare number is its acquire's number plus one.
                 watches.remove(new AcquireId(cancel.session(), cancel.number() - 1));
             }
         }

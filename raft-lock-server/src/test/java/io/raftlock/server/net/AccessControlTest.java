@@ -170,10 +170,10 @@ class AccessControlTest {
             TestClient stranger = TestClient.greeted(frontEnd);
             stranger.ask(new Request.ChangeUser(ADMIN_SECRET, new UserChange.Add("stock", "")));
             assertThat(lines.lines().get(1)).startsWith("admin-secret from ");
-            for (int request = 0; request < 3 * AuditLog.MAX_LINES; request++) {
+            for (int request = 0; request < 3 * AuditLog.MAX_DENIALS_PER_MINUTE; request++) {
                 stranger.ask(leader.opening());
             }
-            assertThat(lines.lines()).hasSize(2 + AuditLog.MAX_LINES);
+            assertThat(lines.lines()).hasSize(2 + AuditLog.MAX_DENIALS_PER_MINUTE);
             assertThat(lines.lines().get(2)).startsWith("denied anyone from ");
         }
     }

@@ -92,7 +92,7 @@ public record AcquireSpec(
                 null);
     }
 
-    /** Whether this acquire may be served from the cache. */
+    /** Whether this acquire may be served from the cache. A lock set never is. */
     public boolean isCacheable() {
         return options.isCacheable()
                 && detached == null
@@ -126,7 +126,8 @@ public record AcquireSpec(
     public AcquireSpec proxy(long owner) {
         OptionValues values = new OptionValues();
         values.extras = ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1);
-        // Exempts the proxy from wait metrics and long-wait warnings, which cover its callers.
+        // Exempt the proxy from wait metrics and long-wait warnings, because the wait of each of
+        // its callers is already counted.
         values.isPatient = true;
         return new AcquireSpec(
                 new LockRequest(lock.name(), owner, 0, lock.metadata()),

@@ -14,9 +14,9 @@ import java.util.function.BooleanSupplier;
  * A lock that this client keeps between uses. The cluster sees one hold; in the client, each
  * <i>use</i> is a hold with its own token.
  *
- * <p>Any thread may acquire and release it, because a trip through the loop would dominate the
- * cost. The short {@code synchronized} sections run no user code, and leave all messaging to the
- * {@link Owner}.
+ * <p>Any thread may acquire and release it, because switching to the event loop would cost more
+ * than the operation itself. The short {@code synchronized} sections run no user code, and leave
+ * all messaging to the {@linkplain Owner cache}.
  */
 public final class CachedLock {
     private final Owner cache;
@@ -52,7 +52,7 @@ public final class CachedLock {
     /** The time by which the loop will check for expiry, or null if no check is scheduled. */
     private @Nullable Long nextCheckNanos;
 
-    /** The cache that the lock is in. Called on the loop. */
+    /** The cache that contains the lock, not the owner of a hold. Called on the event loop. */
     public interface Owner {
         /** Requests the next range of tokens. */
         void renew(CachedLock lock);
@@ -67,7 +67,7 @@ public final class CachedLock {
     }
 
     /**
-     * @param clusterHold the hold as the cluster knows it, which is never handed to an owner
+     * @param clusterHold the hold as the cluster knows it, which the application never receives
      */
     public CachedLock(
             Owner cache, Hold clusterHold, SpareTokens tokens, Loop loop, ClientMetrics metrics) {

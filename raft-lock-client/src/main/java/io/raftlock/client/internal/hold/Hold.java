@@ -159,7 +159,7 @@ public final class Hold {
         return lock.name();
     }
 
-    /** Returns the names of all locks that are held, as users see them. */
+    /** Returns the display name of the lock or lock set. */
     public String label() {
         return LockKey.labelOf(lock.name(), lock.terms().others());
     }
@@ -208,7 +208,7 @@ public final class Hold {
         metrics.lost(lock, reason);
     }
 
-    /** Returns the owner known to the cluster, which for a cached lock is its first user. */
+    /** Returns the owner known to the cluster: for a cached lock, the one that first acquired it. */
     public long owner() {
         return lock.owner();
     }
@@ -500,13 +500,13 @@ public final class Hold {
     public boolean setDeadline(@Nullable Long deadlineNanos) {
         State current = stateAt(loop.nanoTime());
         // No retry is needed: the only change that another thread can make is to end the hold.
-        boolean isSet =
+        boolean isUpdated =
                 current instanceof State.Held
                         && state.compareAndSet(current, heldUntil(deadlineNanos));
-        if (isSet) {
+        if (isUpdated) {
             startTimer();
         }
-        return isSet;
+        return isUpdated;
     }
 
     /** Cancels the deadline timer after a release. Loop thread. */
