@@ -1,4 +1,4 @@
-/** The client of raft-lock; {@link io.raftlock.client} introduces it. */
+/** The raft-lock client. See {@link io.raftlock.client} for an introduction. */
 module io.raftlock.client {
     // Types of these modules appear in the exported packages.
     requires transitive io.netty.buffer;

@@ -71,7 +71,7 @@ final class Branch {
     /** Returns the index of the key that a command argument names. */
     int key(String word) {
         // Cached, because decoding a key is far more expensive than an evaluation step.
-        return keysByWord.computeIfAbsent(word, unknown -> key(context.names().of(word)));
+        return keysByWord.computeIfAbsent(word, unknown -> key(context.names().lockNameOf(word)));
     }
 
     int key(LockName name) {
@@ -101,12 +101,12 @@ final class Branch {
 
     boolean hadValue(int key, String value) {
         return value.length() <= KeyTransaction.MAX_VALUE_BYTES
-                && assume(new Test(key, Check.VALUE_IS, Words.value(value), 0));
+                && assume(new Test(key, Check.VALUE_IS, Words.toValue(value), 0));
     }
 
     boolean hadPrefix(int key, String prefix) {
         return prefix.length() <= KeyTransaction.MAX_VALUE_BYTES
-                && assume(new Test(key, Check.VALUE_STARTS_WITH, Words.value(prefix), 0));
+                && assume(new Test(key, Check.VALUE_STARTS_WITH, Words.toValue(prefix), 0));
     }
 
     boolean hadVersion(int key, KeyVersion version) {
@@ -166,7 +166,7 @@ final class Branch {
             return false;
         }
         return change != null && hasNewValue(change)
-                ? Words.of(change.value())
+                ? Words.fromBytes(change.value())
                 : new LuaValues.StoredValue(key);
     }
 
@@ -181,7 +181,8 @@ final class Branch {
             return (double) NO_KEY;
         }
         if (change == null) {
-            return hadTtlBelow(key, Long.MAX_VALUE)
+            boolean hadExpiry = hadTtlBelow(key, Long.MAX_VALUE);
+            return hadExpiry
                     ? new Ttl(key, 0, unitMillis)
                     : (Object) (double) PERSISTENT;
         }
@@ -191,7 +192,7 @@ final class Branch {
         return (double)
                 (change.millis() == NO_EXPIRY
                         ? PERSISTENT
-                        : new Ttl(key, 0, unitMillis).of(change.millis()));
+                        : new Ttl(key, 0, unitMillis).resolve(change.millis()));
     }
 
     /** Sets a key's value and expiry. The name must be known to be free or a Redis key. */

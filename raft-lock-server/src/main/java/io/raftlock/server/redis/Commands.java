@@ -304,7 +304,7 @@ final class Commands {
         if (user.length() + secret.length() > ProtocolLimits.MAX_METADATA_BYTES / 2) {
             throw new Refusal("WRONGPASS the user or the secret is too long: check both");
         }
-        return new Login(Words.text(user, "a user"), Words.text(secret, "a secret"));
+        return new Login(Words.decodeUtf8(user, "a user"), Words.decodeUtf8(secret, "a secret"));
     }
 
     private CompletableFuture<Reply> logIn(Login login) {
@@ -370,7 +370,8 @@ final class Commands {
     }
 
     private void setName(String word) {
-        clientName = word.isEmpty() ? Reply.NIL : new Reply.Bulk(Words.of(Words.value(word)));
+        // The round trip through toValue only enforces the length limit.
+        clientName = word.isEmpty() ? Reply.NIL : new Reply.Bulk(Words.fromBytes(Words.toValue(word)));
     }
 
     private CompletableFuture<Reply> quit() {

@@ -128,7 +128,7 @@ final class KeyCalls {
             }
         }
         int key = key(1);
-        Bytes value = Words.value(word(2));
+        Bytes value = Words.toValue(word(2));
         boolean isConditionMet =
                 switch (condition) {
                     case "NX" -> !branch.exists(key);
@@ -159,7 +159,7 @@ final class KeyCalls {
         int key = key(1);
         long millis = expiry(2, unitMillis);
         requireKnownHolder(key);
-        branch.set(key, Words.value(word(3)), millis);
+        branch.set(key, Words.toValue(word(3)), millis);
         return ok();
     }
 
@@ -176,7 +176,7 @@ final class KeyCalls {
         List<Integer> keys = keysOfPairs();
         for (int pair = 0; pair < keys.size(); pair++) {
             requireKnownHolder(keys.get(pair));
-            branch.set(keys.get(pair), Words.value(word(2 * pair + 2)), NO_EXPIRY);
+            branch.set(keys.get(pair), Words.toValue(word(2 * pair + 2)), NO_EXPIRY);
         }
         return ok();
     }

@@ -22,7 +22,7 @@ record KeyNames(int database) {
      *
      * @throws Refusal if the name would be too long
      */
-    LockName of(String key) {
+    LockName lockNameOf(String key) {
         String prefix = database == 0 ? "" : "redis-db" + database + "/";
         try {
             return new LockName(prefix + text(key));

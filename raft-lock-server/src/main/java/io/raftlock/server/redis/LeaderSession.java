@@ -90,7 +90,7 @@ final class LeaderSession {
         return id != null;
     }
 
-    /** Returns why there is no attached session. */
+    /** Returns the reason why the session is not attached, for error replies. */
     String problem() {
         return problem.isEmpty() ? Upstream.NO_LEADER : problem;
     }

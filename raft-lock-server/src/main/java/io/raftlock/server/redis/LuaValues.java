@@ -93,7 +93,7 @@ final class LuaValues {
      */
     record Ttl(int key, long addedMillis, long unitMillis) {
         /** Returns the concrete value, given the time that remained before any change. */
-        long of(long leftMillis) {
+        long resolve(long leftMillis) {
             return Math.floorDiv(leftMillis + addedMillis + unitMillis / 2, unitMillis);
         }
     }

@@ -65,7 +65,7 @@ final class Multi {
         List<LockName> newNames =
                 words.stream()
                         .skip(1)
-                        .map(names::of)
+                        .map(names::lockNameOf)
                         .distinct()
                         .filter(name -> !watchedVersions.containsKey(name))
                         .toList();
@@ -159,7 +159,7 @@ final class Multi {
                     branch ->
                             areWatchedKeysUnchanged(branch)
                                     ? results(branch, evaluators)
-                                    : Reply.NO_ARRAY);
+                                    : Reply.NIL_ARRAY);
         } finally {
             reset();
         }

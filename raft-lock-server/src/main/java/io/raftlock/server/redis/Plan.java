@@ -104,10 +104,10 @@ final class Plan {
                 return result -> new Reply.Bulk(HELD_BY_OTHER);
             }
             readsValues = true;
-            return result -> new Reply.Bulk(Words.of(result.keys().get(key).value()));
+            return result -> new Reply.Bulk(Words.fromBytes(result.keys().get(key).value()));
         }
         if (value instanceof LuaValues.Ttl ttl) {
-            return result -> new Reply.Int(ttl.of(result.keys().get(ttl.key()).ttlMillis()));
+            return result -> new Reply.Int(ttl.resolve(result.keys().get(ttl.key()).ttlMillis()));
         }
         if (value instanceof LuaValues.Token token) {
             return result -> tokenOf(result.keys().get(token.key()));

@@ -56,8 +56,8 @@ final class QueuedAcquire {
     QueuedAcquire(Upstreams upstreams, KeyNames names, List<String> words) {
         Words.requireCount(words, 5, 5);
         this.upstreams = upstreams;
-        name = names.of(words.get(1));
-        value = Words.value(words.get(2));
+        name = names.lockNameOf(words.get(1));
+        value = Words.toValue(words.get(2));
         ttlMillis = Words.integer(words.get(3));
         waitMillis = Words.integer(words.get(4));
         if (ttlMillis <= 0 || waitMillis < 0 || waitMillis > MAX_WAIT_MILLIS) {
@@ -127,7 +127,7 @@ final class QueuedAcquire {
                         session,
                         number,
                         answeredUpTo,
-                        true,
+                        /* queue= */ true,
                         new LockRequest(name, number, 0, "RAFTLOCK.ACQUIRE"));
         return sentAcquire;
     }

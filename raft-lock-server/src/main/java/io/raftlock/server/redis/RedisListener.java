@@ -82,7 +82,7 @@ public final class RedisListener implements AutoCloseable {
                         new Scripts(),
                         new RedisMetrics(limit::count),
                         new Sentinel.Service(
-                                Words.of(config.cluster()),
+                                Words.encodeUtf8(config.cluster()),
                                 config.members().size() - 1,
                                 new Master(node, connector, ownAddress)),
                         nodeConfig.get(ConfigKeys.REDIS_DATABASES));
@@ -137,12 +137,13 @@ public final class RedisListener implements AutoCloseable {
         openConnections.add(connection);
         ChannelFuture unused =
                 channel.closeFuture().addListener(closed -> openConnections.remove(connection));
+        // The first handler starts the TLS handshake, if this port uses TLS.
         channel.pipeline()
                 .addLast(
                         tls == null
                                 ? new PlainPort("Redis port")
                                 : tls.entrance(
-                                        plain ->
+                                        plaintextPipeline ->
                                                 connection.endWith(
                                                         "ERR this port requires TLS: connect with rediss://")),
                         new RespDecoder(),
@@ -169,8 +170,7 @@ public final class RedisListener implements AutoCloseable {
 
     /**
      * Waits up to a second for commands in flight to finish and queued acquires to be cancelled,
-     * and then closes the port. Draining needs the leader, so call this while the node is still a
-     * follower or the leader.
+     * and then closes the port. Call this before stopping the node's Raft engine, because draining sends requests to the leader.
      */
     public void drainAndClose() {
         CompletableFuture<Void> drained = new CompletableFuture<>();
@@ -179,7 +179,7 @@ public final class RedisListener implements AutoCloseable {
         close();
     }
 
-    /** Closes the port and all connections, and ends their waits. Keys are not affected. */
+    /** Closes the port and all connections, and cancels their queued acquires. Keys are not affected. */
     @Override
     public void close() {
         if (!loops.isShuttingDown()) {

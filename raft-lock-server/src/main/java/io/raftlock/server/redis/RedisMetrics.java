@@ -30,7 +30,7 @@ final class RedisMetrics implements MeterBinder {
     private final AtomicLong policyRefusals = new AtomicLong();
     private final IntSupplier connections;
 
-    /** The prefixes of the reasons that were logged in this interval. */
+    /** The refusal reasons logged in this interval, truncated so that similar ones are equal. */
     private final Set<String> loggedReasons = new HashSet<>();
 
     private long intervalStartNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;

@@ -44,6 +44,6 @@ class Refusal extends RuntimeException {
     }
 
     Reply reply() {
-        return new Reply.Failure(Words.of(String.valueOf(getMessage())));
+        return new Reply.Failure(Words.encodeUtf8(String.valueOf(getMessage())));
     }
 }

@@ -11,7 +11,7 @@ sealed interface Reply {
     Reply NIL = new Nil();
 
     /** RESP's null array, which is the reply to a transaction whose watched keys have changed. */
-    Reply NO_ARRAY = new NoArray();
+    Reply NIL_ARRAY = new NilArray();
 
     /** Appends the reply in version 2 or 3 of the protocol. */
     void write(ByteBuf out, int version);
@@ -63,7 +63,7 @@ sealed interface Reply {
         }
     }
 
-    record NoArray() implements Reply {
+    record NilArray() implements Reply {
         @Override
         public void write(ByteBuf out, int version) {
             writeLine(out, version == 2 ? '*' : '_', version == 2 ? "-1" : "");

@@ -80,6 +80,7 @@ final class Upstream implements LeaderSession.Owner {
         long nextAttemptNanos = beganNanos;
         boolean isInFlight;
         boolean mayHaveTakenEffect;
+        /** Why the call has not succeeded yet, for the error reply if it times out. */
         String problem = "";
 
         /** Whether the request turns a hold into a key, which fails after a forced release. */
@@ -295,10 +296,15 @@ final class Upstream implements LeaderSession.Owner {
     private Request markIfFirstAttempt(Call call, Request request) {
         return request instanceof Request.Transact transact
                         && !call.mayHaveTakenEffect
-                        && !transact.transaction().taken().isEmpty()
+                        && mayCreateKeys(transact.transaction())
                         && session.leaderVersion() >= Request.Kind.FIRST_ATTEMPT.version()
                 ? new Request.FirstAttempt(transact)
                 : request;
+    }
+
+    private static boolean mayCreateKeys(KeyTransaction transaction) {
+        List<LockName> keysToCreate = transaction.taken();
+        return !keysToCreate.isEmpty();
     }
 
     /** Returns the highest request number up to which no request awaits a response. */
@@ -340,7 +346,8 @@ final class Upstream implements LeaderSession.Owner {
             call.result.completeExceptionally(
                     new Refusal("TRYAGAIN the lock was lost just after it was granted: try again"));
         } else {
-            // All attempts share one request number and one result, so none has taken effect.
+            // Attempts with the same request number get the same result, so this refusal means
+            // that no earlier attempt took effect either.
             forget(call);
             call.result.completeExceptionally(refusalOf(refused));
         }

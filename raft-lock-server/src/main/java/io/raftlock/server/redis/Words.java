@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Parses the words of a command: its name and arguments, each with one character per byte. Each
- * method throws a {@link Refusal} if a word is invalid.
+ * Parses and converts the <i>words</i> of a command: its name and arguments. A word is a binary Redis string, stored with one character per byte. An invalid word causes a {@link Refusal}.
  */
 final class Words {
     private static final int MAX_DIGITS = 18;
@@ -64,7 +63,7 @@ final class Words {
      *
      * @param description a description of the word, for the error message
      */
-    static String text(String word, String description) {
+    static String decodeUtf8(String word, String description) {
         try {
             return ExactText.decode(word.getBytes(StandardCharsets.ISO_8859_1));
         } catch (CharacterCodingException binary) {
@@ -72,7 +71,8 @@ final class Words {
         }
     }
 
-    static Bytes value(String word) {
+    /** Converts a word to the bytes of a key's value, refusing a word that is too long. */
+    static Bytes toValue(String word) {
         if (word.length() > KeyTransaction.MAX_VALUE_BYTES) {
             throw Refusal.byPolicy(
                     "a value may have at most %d bytes, but this one has %d: raft-lock keeps locks and is not a cache"
@@ -81,12 +81,12 @@ final class Words {
         return new Bytes(word.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    static String of(Bytes value) {
+    static String fromBytes(Bytes value) {
         return new String(value.toArray(), StandardCharsets.ISO_8859_1);
     }
 
     /** Encodes text as UTF-8, with one character per byte. */
-    static String of(String text) {
+    static String encodeUtf8(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 

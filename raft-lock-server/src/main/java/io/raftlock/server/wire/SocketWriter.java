@@ -37,11 +37,12 @@ public final class SocketWriter {
      * Returns a writer for a channel whose pipeline is fully set up. The writer never bypasses TLS.
      */
     public static SocketWriter of(Channel channel) {
-        return channel.pipeline().get(SslHandler.class) == null ? past(channel) : through(channel);
+        boolean canBypassPipeline = channel.pipeline().get(SslHandler.class) == null;
+        return canBypassPipeline ? past(channel) : through(channel);
     }
 
     /**
-     * Returns a writer that writes past the pipeline, directly to the socket. It is for a channel
+     * Returns a writer that bypasses the pipeline and writes directly to the socket. It is for a channel
      * whose handlers do not transform outgoing bytes.
      */
     public static SocketWriter past(Channel channel) {

@@ -133,7 +133,7 @@ class UpstreamTest {
                 new KeyTransaction.Step(
                         KeyTransaction.Guard.ALWAYS,
                         new KeyTransaction.Change(
-                                0, KeyTransaction.Action.ADOPT, Words.value("me"), 9_000));
+                                0, KeyTransaction.Action.ADOPT, Words.toValue("me"), 9_000));
         KeyTransaction write =
                 new KeyTransaction(List.of(new LockName("job")), List.of(), List.of(adopt), false);
 

@@ -49,7 +49,7 @@ public final class VirtualRedis {
     /** Deletes the key if it has this value. Returns 1 if it did. */
     public CompletableFuture<Long> release(LockName name, String value) {
         KeyTransaction.Test isOwn =
-                new KeyTransaction.Test(0, KeyTransaction.Check.VALUE_IS, Words.value(value), 0);
+                new KeyTransaction.Test(0, KeyTransaction.Check.VALUE_IS, Words.toValue(value), 0);
         KeyTransaction.Step delete =
                 new KeyTransaction.Step(
                         new KeyTransaction.Guard(1, 0),

@@ -28,7 +28,7 @@ final class CredentialsCheck {
      * presented either.
      */
     void ask(NodeConnection leader) {
-        if (login != null || leader.showsCertificate()) {
+        if (login != null || leader.hasPresentedCertificate()) {
             leader.send(IgnoredCredentials.QUESTION, (answer, sentNanos) -> onResponse(answer));
         }
     }

@@ -170,7 +170,7 @@ public final class Endpoints {
                 && (node.leadsToSeveralNodes || !isConfigured(leader));
     }
 
-    /** Whether all connections to the address have reached the same node. */
+    /** Whether the address seems to always lead to one node; see {@link #HANDSHAKES_UNTIL_PINNED}. */
     boolean isPinned(Address address) {
         Node node = find(address);
         return node != null && node.isPinned();
@@ -225,10 +225,7 @@ public final class Endpoints {
     }
 
     /**
-     * Replaces the learned nodes with the cluster's members. Their addresses may be unreachable for
-     * this client, for example from another network. The members are therefore preferred only if
-     * the reporting node was reached at one of their addresses; otherwise the other configured
-     * addresses are preferred.
+     * Replaces the learned nodes with the cluster's members. A client on another network may be unable to reach the members' own addresses, so these are preferred only if {@code reporter} is one of them. Otherwise the fronts are preferred.
      *
      * @param reporter the address at which the client has reached the reporting node
      */

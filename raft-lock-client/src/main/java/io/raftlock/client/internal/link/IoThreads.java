@@ -18,7 +18,7 @@ public final class IoThreads {
             new IoThreads(count(Runtime.getRuntime().availableProcessors()));
 
     /**
-     * The limit is low because one thread can saturate a cluster. More threads help only an
+     * The maximum number of shared threads. It is low because one thread can saturate a cluster. More threads help only an
      * application that uses several clusters.
      */
     private static final int MAX_THREADS = 4;

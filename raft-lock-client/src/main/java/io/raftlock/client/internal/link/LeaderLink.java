@@ -85,7 +85,7 @@ public final class LeaderLink {
     private @Nullable Attempt currentAttempt;
 
     /**
-     * The address that answered last, if it may be a {@linkplain Endpoints#isFront load balancer}.
+     * The address that answered last, or null if it is not a {@linkplain Endpoints#isFront front}: a configured address that may belong to a load balancer.
      */
     private @Nullable Address balancerAddress;
 

@@ -106,7 +106,8 @@ public final class NettyTransport implements Transport {
         if (tls != null) {
             // Reloads the TLS files in the background, for the next connection, so that a slow disk
             // delays nobody.
-            backgroundExecutor.execute(tls::look);
+            Runnable reloadIfChanged = tls::look;
+            backgroundExecutor.execute(reloadIfChanged);
         }
         NettyConnection connection = new NettyConnection(listener, address);
         byte[] ipLiteral = NetUtil.createByteArrayFromIpAddressString(address.host());

@@ -42,7 +42,7 @@ final class NodeConnection implements Transport.Listener {
      */
     private static final long LATE_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** How many round trips an answer may take, up to {@link #LONGEST_SILENCE_NANOS}. */
+    /** For a distant node, the silence timeout is raised to this many round trips, but not beyond {@link #LONGEST_SILENCE_NANOS}. */
     private static final int SILENCE_ROUND_TRIPS = 3;
 
     private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -181,7 +181,7 @@ final class NodeConnection implements Transport.Listener {
         return isOlderThan(silenceNanos);
     }
 
-    boolean showsCertificate() {
+    boolean hasPresentedCertificate() {
         return connection != null && connection.showsCertificate();
     }
 
@@ -220,7 +220,7 @@ final class NodeConnection implements Transport.Listener {
                         0));
     }
 
-    /** Removes advisory information that the node is too old to understand. */
+    /** Removes advisory information that the node is too old to understand: that a session is being given up rather than closed normally, and which acquire encloses this one. */
     private Request withoutUnsupportedHints(Request request) {
         if (request instanceof Request.GiveUpSession giveUp && !conversation.understands(request)) {
             Request.CloseSession plainClose = giveUp.close();

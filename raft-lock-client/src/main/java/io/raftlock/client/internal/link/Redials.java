@@ -101,6 +101,7 @@ final class Redials {
         currentSeries = null;
     }
 
+    /** Whether to redial: an unreachable leader has been reported, and its limit is not used up. */
     boolean isDue() {
         return currentSeries != null && currentSeries.remainingRedials > 0;
     }

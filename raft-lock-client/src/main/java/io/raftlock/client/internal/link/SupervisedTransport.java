@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The connections of one {@linkplain SupervisedLoop.Generation generation} of a client, that is, of
- * its life between two internal failures. They stop sending and receiving at the next such failure.
+ * The connections of one {@linkplain SupervisedLoop.Generation generation} of a client. A generation lasts until an internal failure restarts the client; its connections then stop sending and receiving.
  * Owned by the loop.
  */
 public final class SupervisedTransport implements Transport {

@@ -156,8 +156,8 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
 
     @Override
     public Optional<LockGrant> tryAcquire(
-            int requestedPermits, Duration longest, AcquireOptions options) {
-        return lock(requestedPermits).tryAcquire(longest, options);
+            int requestedPermits, Duration maxWait, AcquireOptions options) {
+        return lock(requestedPermits).tryAcquire(maxWait, options);
     }
 
     @Override
@@ -167,8 +167,8 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
 
     @Override
     public CompletableFuture<Optional<LockGrant>> tryAcquireAsync(
-            int requestedPermits, Duration longest, AcquireOptions options) {
-        return lock(requestedPermits).tryAcquireAsync(longest, options);
+            int requestedPermits, Duration maxWait, AcquireOptions options) {
+        return lock(requestedPermits).tryAcquireAsync(maxWait, options);
     }
 
     @Override

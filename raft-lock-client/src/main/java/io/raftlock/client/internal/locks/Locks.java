@@ -67,8 +67,7 @@ public final class Locks {
     }
 
     /**
-     * Claims the lock that a {@link DetachedHold} reserves, for this client. Returns empty if the
-     * reservation has expired or was already claimed.
+     * Takes up a {@link DetachedHold}: turns that reservation into a hold of this client's session. Returns empty if the reservation has expired or was already taken up.
      */
     public Optional<LockGrant> takeUp(LockName name, DetachedHold hold, AcquireOptions options) {
         Objects.requireNonNull(options, "options");

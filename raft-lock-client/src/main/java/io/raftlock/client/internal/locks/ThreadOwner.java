@@ -86,7 +86,8 @@ final class ThreadOwner {
      */
     boolean reenter(LockKey lock) {
         LockLostException loss = takeUnreportedLoss(lock);
-        // A downgrade relies on the write hold, and an upgrade on the read hold.
+        // Also check the other half of a read-write lock: a downgrade relies on the write hold, and
+        // an upgrade on the read hold.
         LockLostException counterpartLoss = takeUnreportedLoss(lock.counterpart());
         if (loss != null || counterpartLoss != null) {
             throw loss != null ? loss : counterpartLoss;
@@ -124,21 +125,21 @@ final class ThreadOwner {
         if (hold.cached() != null) {
             cachedLocks.add(lock);
         }
-        if (lock.isSet()) {
+        boolean isLockSet = lock.isSet();
+        if (isLockSet) {
             lock.names().forEach(name -> lockSetsByMember.put(name, lock));
         }
     }
 
     /**
-     * Checks that this thread holds none of the requested locks under another key, alone or in a
-     * set.
+     * Checks that this thread holds none of the requested locks in another form: as part of a different lock set, or individually when a set is requested.
      *
      * @throws LockRefusedException if it holds one
      * @throws LockLostException if it has lost such a hold and the loss has not been reported yet
      */
     void requireNoOverlap(LockKey requestedLock) {
-        if (!requestedLock.mode().equals(LockMode.MUTEX)
-                || (lockSetsByMember.isEmpty() && !requestedLock.isSet())) {
+        boolean involvesLockSet = !lockSetsByMember.isEmpty() || requestedLock.isSet();
+        if (!requestedLock.mode().equals(LockMode.MUTEX) || !involvesLockSet) {
             return;
         }
         for (LockName name : requestedLock.names()) {
@@ -254,7 +255,8 @@ final class ThreadOwner {
     private void forget(LockKey lock) {
         holds.remove(lock);
         cachedLocks.remove(lock);
-        if (lock.isSet()) {
+        boolean isLockSet = lock.isSet();
+        if (isLockSet) {
             lock.names().forEach(lockSetsByMember::remove);
         }
     }

@@ -78,8 +78,7 @@ public final class ProgressWatch {
     }
 
     /**
-     * Returns the obstacle that keeps the leader from granting locks, or an empty string if there
-     * is no obstacle or no leader.
+     * Returns the reason why the leader cannot grant locks, or an empty string if it can or there is no leader.
      */
     public String obstacle() {
         return obstacle;
