@@ -42,10 +42,10 @@ final class AcquireCodec {
     }
 
     private static void writeWithOptions(ByteBuf out, Request.Acquire acquire) {
-        AcquireTerms terms = acquire.lock().terms();
+        AcquireTerms options = acquire.lock().terms();
         WIRE.write(out, acquire.lock().mode());
-        out.writeLong(terms.minHoldMillis());
-        WIRE.writeList(out, terms.others(), WireCodec::writeName);
+        out.writeLong(options.minHoldMillis());
+        WIRE.writeList(out, options.others(), WireCodec::writeName);
         writePlain(out, acquire);
     }
 
@@ -68,13 +68,13 @@ final class AcquireCodec {
         }
         long maxHoldMillis = in.readLong();
         String metadata = WireCodec.readText(in);
-        AcquireTerms terms = AcquireTerms.of(minHoldMillis, others, (flags & UNTIMED_FLAG) != 0);
+        AcquireTerms options = AcquireTerms.of(minHoldMillis, others, (flags & UNTIMED_FLAG) != 0);
         return new Request.Acquire(
                 session,
                 number,
                 answeredUpTo,
                 (flags & QUEUE_FLAG) != 0,
-                new LockRequest(name, owner, maxHoldMillis, metadata, mode, terms));
+                new LockRequest(name, owner, maxHoldMillis, metadata, mode, options));
     }
 
     /**

@@ -3,7 +3,7 @@ package io.raftlock.protocol;
 import java.util.List;
 
 /**
- * The less common options of an acquire.
+ * The less common options of an acquire. "Terms" means conditions here, and is unrelated to Raft terms.
  *
  * @param minHoldMillis how long after the grant the lock stays unavailable, even if the hold ends
  *     earlier
@@ -30,13 +30,13 @@ public record AcquireTerms(
         inUse = List.copyOf(inUse);
     }
 
-    /** Creates terms without caching options. */
+    /** Creates options that do not involve caching. */
     public AcquireTerms(long minHoldMillis, List<LockName> others, boolean isUntimed) {
         this(minHoldMillis, others, isUntimed, false, List.of());
     }
 
     /**
-     * Returns terms without caching options. Common values share an instance, because there may be
+     * Returns options that do not involve caching. Common values share an instance, because there may be
      * millions of acquires.
      */
     public static AcquireTerms of(long minHoldMillis, List<LockName> others, boolean isUntimed) {

@@ -3,7 +3,7 @@ package io.raftlock.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An acquire option ("term") that was added after {@link AcquireTerms} was published, and so cannot
+ * An acquire option (not a Raft term) that was added after {@link AcquireTerms} was published, and so cannot
  * be a component of that record. Adding a constant here is enough to carry an option through the
  * wire, the log and snapshots. An option's value is a number, and 0 means that it is not set.
  */
@@ -47,11 +47,11 @@ public enum ExtraTerm {
         return format;
     }
 
-    /** Returns the term with this field number, or null. */
+    /** Returns the option with this field number, or null. */
     public static @Nullable ExtraTerm find(int field) {
-        for (ExtraTerm term : values()) {
-            if (term.field == field) {
-                return term;
+        for (ExtraTerm option : values()) {
+            if (option.field == field) {
+                return option;
             }
         }
         return null;

@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The {@link ExtraTerm}s that an acquire sets, with their values. */
+/** The {@linkplain ExtraTerm extra options} that an acquire sets, with their values. */
 public record ExtraTerms(SortedMap<ExtraTerm, Long> values) {
     public static final ExtraTerms NONE = new ExtraTerms(new TreeMap<>());
 
@@ -14,14 +14,14 @@ public record ExtraTerms(SortedMap<ExtraTerm, Long> values) {
         values = Collections.unmodifiableSortedMap(nonZeroValues);
     }
 
-    /** Returns the value of the term, or 0 if it is not set. */
-    public long get(ExtraTerm term) {
-        return values.getOrDefault(term, 0L);
+    /** Returns the value of the option, or 0 if it is not set. */
+    public long get(ExtraTerm option) {
+        return values.getOrDefault(option, 0L);
     }
 
-    public ExtraTerms with(ExtraTerm term, long value) {
+    public ExtraTerms with(ExtraTerm option, long value) {
         SortedMap<ExtraTerm, Long> copy = new TreeMap<>(values);
-        copy.put(term, value);
+        copy.put(option, value);
         return new ExtraTerms(copy);
     }
 
@@ -29,12 +29,12 @@ public record ExtraTerms(SortedMap<ExtraTerm, Long> values) {
         return values.isEmpty();
     }
 
-    /** Returns the first log format that supports all these terms; 0 if there are none. */
+    /** Returns the first log format that supports all these options; 0 if there are none. */
     public int format() {
         return isEmpty() ? 0 : values.keySet().stream().mapToInt(ExtraTerm::format).max().orElse(0);
     }
 
-    /** Wraps the acquire with these terms, or returns it unchanged if there are none. */
+    /** Wraps the acquire with these options, or returns it unchanged if there are none. */
     public Request.Numbered addTo(Request.Acquire acquire) {
         return isEmpty() ? acquire : new Request.AcquireWithExtras(acquire, this);
     }

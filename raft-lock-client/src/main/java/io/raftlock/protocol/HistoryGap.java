@@ -1,7 +1,7 @@
 package io.raftlock.protocol;
 
 /**
- * A range of the log for which the lock history lacks some or all holds. Its times use the same
+ * A range of the log for which the lock history lacks some or all holds. {@code fromMillis} and {@code toMillis} use the same
  * clock as those of a {@link HoldRecord}. Internal, not public API.
  *
  * @param afterPosition the start of the range, exclusive

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Page sizes and caps that must not affect any result. The simulation picks tiny values for them.
+ * Page sizes and caps on which correctness must not depend. The simulation tests check this by using tiny values.
  * Internal, not public API.
  *
  * @param waitsPerKeepAlive the maximum number of queued acquires that one keep-alive asks about

@@ -15,7 +15,7 @@ public record KeyResult(long trueTests, boolean hasTaken, List<Key> keys) {
     }
 
     /**
-     * The result for one name. Each component is empty or 0 if the name is not a key.
+     * The result for one name. Each component is empty or 0 if no key has that name.
      *
      * @param value the value before the transaction, if the transaction reads values
      * @param ttlMillis the TTL before the transaction; 0 without an expiry

@@ -52,7 +52,7 @@ public record KeyTransaction(
     }
 
     /**
-     * Returns the names that the transaction tries to {@linkplain Action#TAKE take}. A key is
+     * Returns the names under which the transaction tries to {@linkplain Action#TAKE create} keys. A key is
      * created only if its name is free and the step's guard is satisfied.
      */
     public List<LockName> taken() {

@@ -11,6 +11,7 @@ import java.util.List;
  *     session
  * @param maxHoldMillis the hold's time limit; 0 for none
  * @param metadata shown to anyone who asks for the holder of the lock
+ * @param terms the less common options
  */
 public record LockRequest(
         LockName name,
@@ -33,7 +34,8 @@ public record LockRequest(
 
     /** Returns the names of all requested locks. */
     public List<LockName> names() {
-        if (!isSet()) {
+        boolean isSingleLock = !isSet();
+        if (isSingleLock) {
             return List.of(name);
         }
         List<LockName> names = new ArrayList<>(terms.others().size() + 1);
@@ -92,6 +94,7 @@ public record LockRequest(
 
     /** Whether protocol version 1 can express this request. */
     boolean isPlain() {
-        return mode.equals(LockMode.MUTEX) && terms.minHoldMillis() == 0 && !isSet();
+        boolean isSingleMutex = mode.equals(LockMode.MUTEX) && !isSet();
+        return isSingleMutex && terms.minHoldMillis() == 0;
     }
 }

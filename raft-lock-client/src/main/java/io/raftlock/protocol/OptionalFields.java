@@ -32,6 +32,9 @@ record OptionalFields(
      */
     private static final int FIRST_MUST_UNDERSTAND = 128;
 
+    private static final int MEMBERS_FIELD_NUMBER = 1;
+    private static final int LOGIN_FIELD_NUMBER = 2;
+
     private static final OptionalFields NONE =
             new OptionalFields(null, null, null, ExtraTerms.NONE, 0);
 
@@ -43,7 +46,7 @@ record OptionalFields(
     }
 
     static void writeMembershipVersion(ByteBuf out, long version) {
-        out.writeByte(1);
+        out.writeByte(MEMBERS_FIELD_NUMBER);
         out.writeShort(Long.BYTES);
         out.writeLong(version);
     }
@@ -61,18 +64,18 @@ record OptionalFields(
         if (!extras.isEmpty()) {
             extras.values()
                     .forEach(
-                            (term, value) -> append(out, term.field(), () -> out.writeLong(value)));
+                            (option, value) -> append(out, option.field(), () -> out.writeLong(value)));
         }
     }
 
     static void writeLogin(ByteBuf out, Login login) {
-        append(out, 2, () -> WIRE.write(out, login));
+        append(out, LOGIN_FIELD_NUMBER, () -> WIRE.write(out, login));
     }
 
     static void writeMembers(ByteBuf out, ClientAddresses members) {
         append(
                 out,
-                1,
+                MEMBERS_FIELD_NUMBER,
                 () -> {
                     out.writeLong(members.version());
                     WIRE.writeList(
@@ -102,15 +105,15 @@ record OptionalFields(
                                 .formatted(number, previousNumber));
             }
             ByteBuf value = in.readSlice(in.readUnsignedShort());
-            ExtraTerm term = number < FIRST_MUST_UNDERSTAND ? null : ExtraTerm.find(number);
-            if (number == 1) {
+            ExtraTerm option = number < FIRST_MUST_UNDERSTAND ? null : ExtraTerm.find(number);
+            if (number == MEMBERS_FIELD_NUMBER) {
                 membersField = value;
-            } else if (number == 2) {
+            } else if (number == LOGIN_FIELD_NUMBER) {
                 loginField = value;
             } else if (number == RecallCodec.FIELD_NUMBER) {
                 recallField = value;
-            } else if (term != null) {
-                extras = extras.with(term, value.readLong());
+            } else if (option != null) {
+                extras = extras.with(option, value.readLong());
                 requireEnd(value);
             } else if (firstUnsupported == 0 && number >= FIRST_MUST_UNDERSTAND) {
                 firstUnsupported = number;

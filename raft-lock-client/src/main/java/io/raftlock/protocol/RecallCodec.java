@@ -18,14 +18,14 @@ final class RecallCodec {
     /** Appends the field if the request needs it. */
     static void writeField(ByteBuf out, Request request) {
         if (request instanceof Request.Acquire acquire && acquire.lock().terms().hasCaching()) {
-            AcquireTerms terms = acquire.lock().terms();
+            AcquireTerms options = acquire.lock().terms();
             OptionalFields.append(
                     out,
                     FIELD_NUMBER,
                     () ->
                             WIRE.writeList(
-                                    out.writeBoolean(terms.isCached()),
-                                    terms.inUse(),
+                                    out.writeBoolean(options.isCached()),
+                                    options.inUse(),
                                     ByteBuf::writeLong));
         }
     }

@@ -386,7 +386,7 @@ public sealed interface Response {
      * @param position the position of the last entry that the node has applied
      * @param gaps the gaps that affect the whole query, not only this page
      * @param cursor the cursor for the next page, or {@link HoldRecord.Id#START} after the last
-     * @param otherNodes the client addresses of the other members that the node reaches
+     * @param otherNodes the client addresses of the other members that the node can reach
      */
     record History(
             String nodeId,
@@ -426,7 +426,7 @@ public sealed interface Response {
     }
 
     /**
-     * Where Redis clients reach a node. Since version 4. Internal, not public API.
+     * The address of a node's Redis port. Since version 4. Internal, not public API.
      *
      * @param address empty if the node has no Redis port
      */

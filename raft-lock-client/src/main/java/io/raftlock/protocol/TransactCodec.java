@@ -75,7 +75,8 @@ final class TransactCodec {
     }
 
     static void writeResult(ByteBuf out, KeyResult result) {
-        out.writeLong(result.trueTests()).writeBoolean(result.hasTaken());
+        boolean hasCreatedKey = result.hasTaken();
+        out.writeLong(result.trueTests()).writeBoolean(hasCreatedKey);
         WIRE.writeList(out, result.keys(), TransactCodec::writeKey);
     }
 

@@ -4,7 +4,7 @@ package io.raftlock.protocol;
 public sealed interface UserChange {
 
     /**
-     * Adds a user. Only the cluster's first user starts with any rights.
+     * Adds a user. A new user has no rights, unless it is the cluster's first user.
      *
      * @param secretHash the result of {@link Login#hash}, or empty for a user who authenticates
      *     with a certificate

@@ -84,7 +84,7 @@ public final class Shutdown {
     }
 
     /**
-     * Runs the step on the loop. The wait also completes if the client has an internal failure,
+     * Runs a step on the loop that eventually completes {@code wait}. That promise also completes if the client has an internal failure,
      * since nothing is then left to wait for.
      */
     private void startWait(CallPromise<Boolean> wait, Runnable step) {

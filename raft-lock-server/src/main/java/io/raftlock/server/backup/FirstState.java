@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  *
  * <p>The state is built from a <em>copy</em> of the lost cluster's state: a backup, or the disk of
  * a surviving node. New tokens must exceed all that the lost cluster issued, including those issued
- * after the copy was made, so their base is derived from the wall clock.
+ * after the copy was made, so their starting point (the <em>base</em>) is derived from the wall clock.
  */
 public final class FirstState {
     private static final long YEAR_2020_SECONDS = 1_577_836_800;
@@ -66,8 +66,8 @@ public final class FirstState {
         long issued = tokensBefore(now);
         // If the lost cluster was itself restored with --above, its tokens may exceed that bound.
         // So also add to the copy's highest token all that could have been issued since the copy.
-        long sinceCopy = highestToken + Math.max(0, issued - tokensBefore(copyTime));
-        return Math.max(Math.max(issued, sinceCopy), above.orElse(0));
+        long boundFromCopy = highestToken + Math.max(0, issued - tokensBefore(copyTime));
+        return Math.max(Math.max(issued, boundFromCopy), above.orElse(0));
     }
 
     /** Returns a number above all tokens that any cluster had issued by the given time. */
@@ -101,20 +101,20 @@ public final class FirstState {
             int format,
             Membership members,
             long graceMillis) {
-        Survivors survivors = new Survivors(copy);
+        Survivors sessionlessState = new Survivors(copy);
         return new Snapshot(
                 index,
-                0,
+                /* clockMillis= */ 0,
                 epochBase,
                 graceMillis,
                 format,
                 members,
                 copy.users(),
                 copy.quotas(),
-                survivors.limits(),
-                survivors.latches(),
-                List.of(),
-                survivors.reservations(epochBase),
+                sessionlessState.limits(),
+                sessionlessState.latches(),
+                /* sessions= */ List.of(),
+                sessionlessState.reservations(epochBase),
                 Deferred.NONE,
                 copy.keyLimits());
     }

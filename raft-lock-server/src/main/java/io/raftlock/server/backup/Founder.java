@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Founds a new cluster on a stopped node to replace a lost cluster. The node is the only voter; the
+ * Creates (<em>founds</em>) a new cluster in a stopped node's data directory, to replace a lost cluster. The node is the only voter; the
  * other configured members are added when they start with empty data directories. The node cannot
  * start while this object is open.
  */
@@ -89,7 +89,7 @@ public final class Founder implements AutoCloseable {
     }
 
     /**
-     * Founds the new cluster by writing this node's data directory.
+     * Creates the new cluster by writing this node's data directory.
      *
      * @param copy the last known state of the lost cluster
      * @param epochBase the number above which new tokens and session ids start; see {@link
@@ -115,7 +115,7 @@ public final class Founder implements AutoCloseable {
     }
 
     /**
-     * Prepares a temporary node to issue higher tokens than any cluster has issued so far. A new
+     * Prepares a temporary embedded node to issue higher tokens than any cluster has issued so far. A new
      * node gets the token base of a restored cluster, without a restore grace period. An existing
      * node keeps its state, and its log skips ahead to an index that yields such tokens. Does
      * nothing if the cluster has other members or the data is damaged; startup reports the damage.
@@ -126,7 +126,7 @@ public final class Founder implements AutoCloseable {
         }
         if (!hasData()) {
             Optional<Path> unused =
-                    found(Snapshot.EMPTY, FirstState.tokensBefore(Instant.now()), 0);
+                    found(Snapshot.EMPTY, FirstState.tokensBefore(Instant.now()), /* graceMillis= */ 0);
             return;
         }
         SavedState savedState = read();
@@ -148,7 +148,7 @@ public final class Founder implements AutoCloseable {
         }
         return new Membership(
                         LogPosition.of(FirstFiles.INDEX, 0).value(),
-                        0,
+                        /* lastIncarnation= */ 0,
                         List.of(memberRecord(config.self(), diskId, 0)),
                         List.of())
                 .withSteps(addSteps);

@@ -85,7 +85,7 @@ public enum Mutation {
             "backup/FirstState", "members, graceMillis(copy));", "members, 0);"),
     TOKENS_AFTER_A_RESTORE_START_ABOVE_THE_COPY(
             "backup/FirstState",
-            "return Math.max(Math.max(issued, sinceCopy), above.orElse(0));",
+            "return Math.max(Math.max(issued, boundFromCopy), above.orElse(0));",
             "return highestToken;"),
 
     A_KEEP_ALIVE_DOES_NOT_TELL_OF_A_GRANT(

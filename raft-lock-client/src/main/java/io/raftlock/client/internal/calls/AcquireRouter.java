@@ -97,7 +97,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
             return;
         }
         if (outage.requiresLocalHold(call)) {
-            submitLocally(currentSession, call);
+            grantLocallyOrFail(currentSession, call);
         } else if (!outage.refuseIfRequired(call)) {
             currentSession.acquire(call);
         }
@@ -107,7 +107,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
      * Grants the lock locally, unless another owner in this client holds it, is waiting for it, or
      * has lost it without noticing. In those cases the call fails.
      */
-    private void submitLocally(ClientSession currentSession, AcquireCall call) {
+    private void grantLocallyOrFail(ClientSession currentSession, AcquireCall call) {
         if (currentSession.isUsing(call.name()) || localHolds.isReliedOn(call.name())) {
             boolean unused = outage.fail(call);
         } else {
@@ -124,7 +124,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         }
     }
 
-    /** Releases a hold through its source: the session or {@link LocalHolds}. */
+    /** Releases a hold through whichever granted it (its <i>lender</i>): the session or {@link LocalHolds}. */
     void release(ReleaseCall call) {
         if (call.hold().lender() instanceof ClientSession session) {
             session.release(call);
@@ -143,11 +143,13 @@ public final class AcquireRouter implements SessionKeeper.Owner {
 
     // -- outages
 
+    /** Called when the client needs a leader and has none. */
     @Override
     public void unserved() {
         outage.begin(this::onOutageDeclared);
     }
 
+    /** Called when the client has a leader again, or no longer needs one. */
     @Override
     public void served() {
         outage.end();
@@ -205,7 +207,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
                 work.whenComplete((result, failure) -> unfinishedWork.decrementAndGet());
     }
 
-    /** Refuses all further acquires, and fails those that wait. */
+    /** Refuses new acquires and fails the waiting ones, except as {@link Stage#DRAINING} allows. */
     public void drain() {
         if (stage == Stage.OPEN) {
             stage = Stage.DRAINING;
@@ -231,7 +233,8 @@ public final class AcquireRouter implements SessionKeeper.Owner {
             return true;
         }
         currentSession.cancelTakeUps();
-        return !currentSession.isReserving();
+        boolean awaitsCancelOrDetach = currentSession.isReserving();
+        return !awaitsCancelOrDetach;
     }
 
     /** Whether nothing is held and no release or command is under way. */

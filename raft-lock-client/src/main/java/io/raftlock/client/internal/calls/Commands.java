@@ -39,14 +39,14 @@ public final class Commands {
      * @throws OutcomeUnknownException if it was sent and there is no answer in time
      * @throws LockRefusedException if the cluster refuses it
      */
-    public Response run(LockName name, CommandCall.Factory request) {
-        return requireAccepted(name, sendAndWait(name, request));
+    public Response run(LockName name, CommandCall.Factory factory) {
+        return requireAccepted(name, sendAndWait(name, factory));
     }
 
     /** As {@link #run}, for a command that sets a lifetime, which older clusters do not support. */
-    public Response runWithLifetime(LockName name, CommandCall.Factory request) {
+    public Response runWithLifetime(LockName name, CommandCall.Factory factory) {
         return requireAccepted(
-                name, requireSupported("set a lifetime for", name, sendAndWait(name, request)));
+                name, requireSupported("set a lifetime for", name, sendAndWait(name, factory)));
     }
 
     /**
@@ -86,9 +86,9 @@ public final class Commands {
         return answer instanceof Response.Refused refused && refused.code() == code;
     }
 
-    private Response sendAndWait(LockName name, CommandCall.Factory request) {
+    private Response sendAndWait(LockName name, CommandCall.Factory factory) {
         loop.requireOffLoop();
-        CommandCall call = new CommandCall(name, request, CallPromise.forThisThread(loop));
+        CommandCall call = new CommandCall(name, factory, CallPromise.forThisThread(loop));
         try {
             call.begin(
                     loop,

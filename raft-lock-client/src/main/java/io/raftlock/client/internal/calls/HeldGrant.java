@@ -96,10 +96,10 @@ public final class HeldGrant implements LockGrant {
     }
 
     @Override
-    public DetachedHold detach(Duration longest) {
+    public DetachedHold detach(Duration maxDuration) {
         // Checked first: a call that is refused here has detached nothing, and the grant can still
         // be released.
-        long reservedMillis = HoldCalls.reservedMillis(hold, longest);
+        long reservedMillis = HoldCalls.reservedMillis(hold, maxDuration);
         calls.requireOffLoop();
         if (!releaseResult.compareAndSet(null, RELEASED)) {
             throw Errors.released(hold.name());

@@ -51,6 +51,7 @@ public final class HoldCalls {
         return hold.lost();
     }
 
+    /** Treats the lease as expired now, which ends the session as lost. */
     void giveUpLease() {
         loop.execute(() -> router.keeper().giveUpLease());
     }
@@ -79,6 +80,7 @@ public final class HoldCalls {
      * between the loop and its owner, nobody can release the hold, so it must end with the session.
      */
     OutOfMemoryError abandonSession(OutOfMemoryError cause) {
+        // Reports an internal failure, so the client discards its session and restarts.
         loop.generation().fail(cause);
         return cause;
     }

@@ -100,7 +100,7 @@ final class LocalHolds implements Lender {
                 maxHoldMillis == 0
                         ? null
                         : loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxHoldMillis);
-        Hold hold = new Hold(call.lock(), call.number(), null, loop, this, deadline);
+        Hold hold = new Hold(call.lock(), call.number(), /* token= */ null, loop, this, deadline);
         callBeingGranted = call;
         holds.put(hold.name(), hold);
         boolean isDelivered = call.complete(Optional.of(hold));

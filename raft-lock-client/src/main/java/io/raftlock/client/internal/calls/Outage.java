@@ -11,8 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks a period in which no leader serves the client. An outage is <i>declared</i> once it has
- * lasted longer than a leader change takes. From then on, acquires whose policy is not to wait are
+ * Tracks a period in which no leader serves the client. An outage is <i>declared</i> once it has lasted too long to be an ordinary failover. From then on, acquires whose policy is not to wait are
  * refused or served locally. Owned by the loop.
  */
 final class Outage {

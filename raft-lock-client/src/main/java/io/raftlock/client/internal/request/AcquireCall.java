@@ -70,8 +70,7 @@ public final class AcquireCall extends NumberedRequest {
     /**
      * A timeout that the loop enforces for a caller that does not block.
      *
-     * @param failure creates the exception for a timeout, or null to complete without the lock
-     *     instead
+     * @param failure creates the exception for a timeout; if null, the call completes without the lock instead
      */
     public record Timeout(long deadlineNanos, @Nullable Supplier<RuntimeException> failure) {}
 
@@ -201,7 +200,7 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Records that this acquire follows the async releases up to the given one. Called before the
+     * Records that this acquire is ordered after the given async release and all earlier ones. Called before the
      * acquire gets its request number.
      *
      * @param release the sequence number of the latest async release, or 0 if none is outstanding
@@ -391,6 +390,7 @@ public final class AcquireCall extends NumberedRequest {
                             ? ClientMetrics.Outcome.ACQUIRED
                             : ClientMetrics.Outcome.TIMEOUT);
         } else {
+            // Nobody receives the hold, so remove it from the metrics.
             hold.ifPresent(Hold::forget);
         }
         return isFirst;

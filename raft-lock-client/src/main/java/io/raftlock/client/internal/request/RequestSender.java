@@ -48,7 +48,7 @@ public final class RequestSender {
     /** Acquires that have not been sent. */
     private final Set<AcquireCall> unsentAcquires = new LinkedHashSet<>();
 
-    /** Releases, cancels and extensions that have not been sent. */
+    /** All other requests that have not been sent, such as releases and cancels. */
     private final ArrayDeque<NumberedRequest> unsentUrgent = new ArrayDeque<>();
 
     private final ReleasePacing pacing = new ReleasePacing();
@@ -126,7 +126,7 @@ public final class RequestSender {
         }
     }
 
-    /** Sends a release, a cancel or an extension, ahead of acquires that wait to be sent. */
+    /** Sends a request other than an acquire, ahead of any unsent acquires. */
     public void submitUrgent(NumberedRequest request) {
         unsentUrgent.add(request);
         flushUnsent();
@@ -229,7 +229,7 @@ public final class RequestSender {
         return requests;
     }
 
-    /** Whether a release or a command has yet to be {@linkplain #settle settled} by a response. */
+    /** Whether any release or command is unsent or still awaits its response. */
     public boolean isSettling() {
         return pendingRequests()
                 .anyMatch(
@@ -261,7 +261,7 @@ public final class RequestSender {
         return Stream.concat(unanswered().stream(), unsentUrgent.stream());
     }
 
-    /** Removes and returns the releases, cancels and extensions that were not sent. */
+    /** Removes and returns the urgent requests that were not sent. */
     public List<NumberedRequest> takeUnsentUrgent() {
         List<NumberedRequest> requests = new ArrayList<>(unsentUrgent);
         unsentUrgent.clear();

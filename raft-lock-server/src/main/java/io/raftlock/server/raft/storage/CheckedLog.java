@@ -44,7 +44,7 @@ public final class CheckedLog implements LogStorage {
     private @Nullable LogEntryDecoder decoder;
     private String group = "";
 
-    /** The index passed to the last {@link #truncatePrefix} call, which the next call applies. */
+    /** The index passed to the last {@link #truncatePrefix} call. The next call truncates there. */
     private long deferredTruncationIndex;
 
     private volatile long syncedIndex;
@@ -281,13 +281,13 @@ public final class CheckedLog implements LogStorage {
         return Objects.requireNonNull(log, "not open");
     }
 
-    private void recordFailure(String what, String verb, Exception failure) {
+    private void recordFailure(String subject, String readOrWritten, Exception failure) {
         failures.note(
                 "%s in %s cannot be %s %s"
                         .formatted(
-                                what,
+                                subject,
                                 directory,
-                                verb,
+                                readOrWritten,
                                 DiskFault.explain(
                                         directory,
                                         failure,
@@ -301,8 +301,8 @@ public final class CheckedLog implements LogStorage {
                 .formatted(directory, details, DataDirectory.REBUILD);
     }
 
-    private boolean failInit(String what) {
-        failures.report(what, new IllegalStateException(what));
+    private boolean failInit(String message) {
+        failures.report(message, new IllegalStateException(message));
         return false;
     }
 }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Distinguishes a node's files from the other entries of its data directory. */
 public final class DataFiles {
-    /** What file systems keep at the root of a volume. */
+    /** Entries that file systems create at the root of a volume. */
     private static final Set<String> FILE_SYSTEM_ENTRIES =
             Set.of("lost+found", ".snapshot", ".zfs");
 

@@ -52,7 +52,7 @@ public final class FileOwner {
     }
 
     /**
-     * Changes the owner of a root-owned file or directory to this user. Links are skipped, as they
+     * Takes ownership of a root-owned file or directory for this user, as {@code chown} does. Links are skipped, as they
      * can point anywhere.
      */
     public void take(Path path) throws IOException {
@@ -79,7 +79,7 @@ public final class FileOwner {
     }
 
     /**
-     * Gives a data directory and the node's files to this user, leaving other files in it alone.
+     * Makes this user the owner of a data directory and of the node's files in it. Other files are left alone.
      */
     void chownDataDirectory(Path root) throws IOException {
         if (uid != 0) {

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The first files of a new data directory, for a cluster that starts from an existing state, such
+ * The initial contents of a new data directory, for a cluster that starts from an existing state, such
  * as a backup. The directory belongs to the cluster's only voter, and has a snapshot at the first
  * index but no log.
  *

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * <p>The directory's content is replaced atomically. The new content is staged in a subdirectory;
  * once the subdirectory is renamed to mark it complete, any later {@link #open} finishes an
- * interrupted replacement. A sibling directory would not work, as the data directory can be a mount
+ * interrupted replacement. Staging next to the data directory would not work, as the data directory can be a mount
  * point.
  */
 public final class OfflineDirectory implements AutoCloseable {
@@ -65,6 +65,7 @@ public final class OfflineDirectory implements AutoCloseable {
             FileChannel lock = DataDirectory.lock(root);
             OfflineDirectory offlineDirectory = new OfflineDirectory(root, lock, mover, user);
             try {
+                // If the lock file was created by root, chown it to the node's user.
                 user.take(root.resolve(DataDirectory.LOCK));
                 delete(root.resolve(STAGING_DIRECTORY));
                 if (Files.exists(root.resolve(REPLACEMENT))) {
@@ -179,7 +180,8 @@ public final class OfflineDirectory implements AutoCloseable {
         user.chownDataDirectory(oldContent);
         user.chownDataDirectory(root);
         Optional<Path> archive = Optional.empty();
-        if (DataDirectory.hasVoted(oldContent)) {
+        boolean hadRaftData = DataDirectory.hasVoted(oldContent);
+        if (hadRaftData) {
             archive = Optional.of(unusedArchivePath());
             mover.move(oldContent, archive.get());
         }

@@ -1,6 +1,6 @@
 package io.raftlock.server.raft.storage;
 
-/** The operating system, where its file semantics differ from those of POSIX. */
+/** Detects Windows, whose file semantics differ from those of POSIX. */
 final class Platform {
     static final boolean IS_WINDOWS = System.getProperty("os.name", "").startsWith("Windows");
 

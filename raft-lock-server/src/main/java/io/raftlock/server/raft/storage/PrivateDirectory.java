@@ -44,12 +44,13 @@ final class PrivateDirectory {
                     && !created.endsWith("..")) {
                 allowTraversal(created);
             }
+            // If this process runs as root, chown the new directory to the node's user.
             user.take(created);
         }
     }
 
     /**
-     * Lets all users traverse the directory. Under a strict umask, a parent that root creates would
+     * Lets all users traverse the directory. Under a strict umask, a parent directory created by the root user would
      * lock the node's user out.
      */
     private static void allowTraversal(Path parent) {

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file that keeps a node from starting once it is known to have lost acknowledged entries. Only
+ * A file that keeps a node from starting once the node is known to have lost acknowledged entries. Only
  * the leader that received the acknowledgments can detect the loss. Without this file, the node
  * could restart under a later leader, and the loss would go unnoticed.
  */

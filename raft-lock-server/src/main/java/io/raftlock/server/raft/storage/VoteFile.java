@@ -28,7 +28,7 @@ final class VoteFile implements Closeable {
      */
     record Vote(long term, String votedFor) {}
 
-    /** The vote is lost: it is unknown for whom this node has voted. */
+    /** Thrown when the saved vote is missing or corrupt, so the node cannot know how it voted. */
     static final class DamagedVoteException extends IOException {
         private final String problem;
 

@@ -25,7 +25,7 @@ import java.util.List;
  * end of the file (O_APPEND), and RocksDB writes at its own position, which is never beyond the
  * end. Readers treat zeros as the end of the log; {@link WalCheck} handles torn writes there.
  *
- * <p>The space left is counted, not looked up: asking the kernel for the length of a file causes
+ * <p>The remaining space is tracked by counting the bytes written, rather than by checking the file: asking the kernel for the length of a file causes
  * the next write to update the file's timestamp (multigrain timestamps), and the timestamp must
  * then be written too.
  */
@@ -33,8 +33,7 @@ final class WalRoom implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalRoom.class);
 
     /**
-     * The number of zeros appended at a time. They are extra work for the disk, and a larger chunk
-     * delays the next fsync more.
+     * The number of zeros appended at a time. Writing them is extra work for the disk: the larger the chunk, the longer the next fsync takes.
      */
     private static final int CHUNK_BYTES = 256 * 1024;
 
