@@ -55,7 +55,7 @@ public final class AcquireOptions {
      * Limits how long the lock is held, counted from the grant. After that time, the grant is lost
      * with {@link LossReason#MAX_HOLD_REACHED}.
      *
-     * @param longest rounded up to whole milliseconds; at most ten years
+     * @param longest the maximum hold time; rounded up to whole milliseconds; at most ten years
      * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
      */
     public AcquireOptions maxHold(Duration longest) {
@@ -69,7 +69,7 @@ public final class AcquireOptions {
      * again on a machine whose clock is behind. Applies only to a single mutex, not to lock sets,
      * read-write locks or semaphores.
      *
-     * @param shortest rounded up to whole milliseconds; at most ten years, and not more than {@link
+     * @param shortest the minimum hold time; rounded up to whole milliseconds; at most ten years, and not more than {@link
      *     #maxHold}
      * @throws IllegalArgumentException if the time is zero, negative, more than ten years, or more
      *     than {@code maxHold}
@@ -80,8 +80,8 @@ public final class AcquireOptions {
     }
 
     /**
-     * Replaces the {@link #minHold} of a {@link DetachedHold} with the one in these options, if
-     * any, when {@link RaftLockClient#takeUp} claims the hold. Other calls ignore this setting.
+     * Makes {@link RaftLockClient#takeUp} replace the {@link #minHold} of a {@link DetachedHold}
+     * with the one in these options, if any. Other calls ignore this setting.
      */
     public AcquireOptions replacingMinHold() {
         return with(copy -> copy.replacesMinHold = true);

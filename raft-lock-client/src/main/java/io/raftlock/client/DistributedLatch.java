@@ -83,6 +83,7 @@ public interface DistributedLatch {
     /**
      * Waits until the latch is open, or the given time has elapsed.
      *
+     * @param longest how long to wait
      * @return whether it is open
      * @throws InterruptedException if interrupted while waiting
      * @throws LockRefusedException as for {@link #await()}

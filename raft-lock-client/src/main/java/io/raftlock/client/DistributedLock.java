@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A lock that is held by at most one owner in the whole cluster at a time. As an exception, several
- * owners can hold the read lock of a {@link DistributedReadWriteLock}.
+ * A lock that is held by at most one owner in the whole cluster at a time. Only the read lock of a
+ * {@link DistributedReadWriteLock} can have several owners at once.
  *
  * <pre>{@code
  * DistributedLock lock = client.lock("orders/42");
@@ -263,9 +263,9 @@ public interface DistributedLock extends Lock {
         }
     }
 
-    private void lockWithin(Duration longest) throws InterruptedException, TimeoutException {
-        if (!tryLock(longest, AcquireOptions.defaults().failIfUnavailable())) {
-            throw Timeouts.ofLock(name(), longest);
+    private void lockWithin(Duration timeout) throws InterruptedException, TimeoutException {
+        if (!tryLock(timeout, AcquireOptions.defaults().failIfUnavailable())) {
+            throw Timeouts.ofLock(name(), timeout);
         }
     }
 

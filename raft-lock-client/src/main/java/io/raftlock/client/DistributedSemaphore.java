@@ -169,9 +169,9 @@ public interface DistributedSemaphore {
         }
     }
 
-    private LockGrant acquireWithin(Duration longest) throws TimeoutException {
-        return tryAcquire(1, longest, AcquireOptions.defaults().failIfUnavailable())
-                .orElseThrow(() -> Timeouts.ofSemaphore(name(), longest));
+    private LockGrant acquireWithin(Duration timeout) throws TimeoutException {
+        return tryAcquire(1, timeout, AcquireOptions.defaults().failIfUnavailable())
+                .orElseThrow(() -> Timeouts.ofSemaphore(name(), timeout));
     }
 
     /** Waits for one permit, as {@link #acquire(int, AcquireOptions)} does. */

@@ -1,6 +1,6 @@
 package io.raftlock.client;
 
-/** Why a session or a hold ended without its owner asking for it. */
+/** Why a session ended, or why a hold ended before its owner released it. */
 public enum LossReason {
     /**
      * The lease has expired: no node confirmed the session for so long that the cluster may soon

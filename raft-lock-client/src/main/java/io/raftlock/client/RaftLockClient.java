@@ -151,8 +151,8 @@ public final class RaftLockClient implements AutoCloseable {
 
     /**
      * Returns the read-write lock with the given name. Does not contact the cluster, and may be
-     * called any number of times. A name in use can only be used as one kind of lock: others are
-     * refused with {@link RefusalCode#WRONG_KIND}.
+     * called any number of times. While the name is in use as one kind of lock, acquires of any
+     * other kind are refused with {@link RefusalCode#WRONG_KIND}.
      *
      * @param name a valid lock name, as for {@link #lock}
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid

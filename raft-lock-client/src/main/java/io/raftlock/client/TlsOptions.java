@@ -38,7 +38,10 @@ public final class TlsOptions {
 
     private final @Nullable Source<List<X509Certificate>> authorities;
     private final @Nullable Source<Identity> identity;
+
+    /** The key store that {@link #password} opens, or null. */
     private final @Nullable Path store;
+
     private final char[] password;
 
     /**

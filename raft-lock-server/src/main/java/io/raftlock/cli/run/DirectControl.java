@@ -87,7 +87,7 @@ final class DirectControl implements JobControl {
     @Override
     public Optional<ReceivedSignal> awaitSignal(Duration timeout) throws InterruptedException {
         return Optional.ofNullable(pendingSignals.poll(timeout.toNanos(), TimeUnit.NANOSECONDS))
-                .map(signal -> new ReceivedSignal(signal, false));
+                .map(signal -> new ReceivedSignal(signal, /* isBroadcast= */ false));
     }
 
     @Override

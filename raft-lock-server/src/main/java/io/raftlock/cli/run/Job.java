@@ -32,6 +32,7 @@ final class Job {
      * Creates a handle for a forked job.
      *
      * @param id the command's process id, which is also the POSIX session id
+     * @param killCommand kills the command's own process, but not its children
      */
     Job(long id, Runnable killCommand, CompletableFuture<Integer> exitCode) {
         this.id = id;

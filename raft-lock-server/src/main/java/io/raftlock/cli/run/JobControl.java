@@ -29,8 +29,7 @@ public interface JobControl extends AutoCloseable {
     }
 
     /**
-     * Whether the arguments are kept intact, so that the command gets them byte for byte in any
-     * locale.
+     * Whether the command receives its arguments byte for byte, whatever the locale.
      */
     boolean keepsArguments();
 

@@ -90,9 +90,13 @@ public record LockedRun(
                             }
                             listener.waiting();
                             return wait == null
-                                    ? lock.withoutLimit().get().thenApply(Optional::of)
+                                    ? acquireWithoutTimeout()
                                     : tryAcquire(wait).thenCompose(this::retryOnceIfEmpty);
                         });
+    }
+
+    private CompletableFuture<Optional<LockGrant>> acquireWithoutTimeout() {
+        return lock.withoutLimit().get().thenApply(Optional::of);
     }
 
     private CompletableFuture<Optional<LockGrant>> tryAcquire(Duration timeout) {

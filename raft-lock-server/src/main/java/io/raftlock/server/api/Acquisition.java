@@ -23,7 +23,7 @@ import java.util.concurrent.Future;
  * attempt has already reported to the caller. To give up, an attempt cancels the acquire; to
  * accept, it sends a no-op cancel. Both commands use the same {@linkplain RequestNumber#spare spare
  * request number}, so the cluster executes only the first to arrive. A keep-alive then reveals
- * which one that was.
+ * which one that was: its response lists the acquire as granted, or as <em>gone</em> (ended).
  *
  * <p>If the caller disconnects or wants to keep its place in the queue, the attempt leaves the
  * acquire unsettled. The leader then cancels the acquire with the spare number, unless a retry
@@ -47,7 +47,7 @@ final class Acquisition {
     private final Call call;
     private final SessionKey session;
     private final RequestNumber number;
-    private final LockRequest lock;
+    private final LockRequest lockRequest;
     private final boolean keepsPlaceInQueue;
 
     /** Completes when the wait is over: with true if the lock was granted. */
@@ -61,13 +61,13 @@ final class Acquisition {
             Call call,
             SessionKey session,
             RequestNumber number,
-            LockRequest lock,
+            LockRequest lockRequest,
             boolean keepsPlaceInQueue) {
         this.gateway = gateway;
         this.call = call;
         this.session = session;
         this.number = number;
-        this.lock = lock;
+        this.lockRequest = lockRequest;
         this.keepsPlaceInQueue = keepsPlaceInQueue;
     }
 
@@ -98,7 +98,7 @@ final class Acquisition {
     private CompletableFuture<Response> acquire(boolean mayQueue) {
         return ask(
                 new Request.Acquire(
-                        session.id(), number.value(), number.answeredUpTo(), mayQueue, lock));
+                        session.id(), number.value(), number.answeredUpTo(), mayQueue, lockRequest));
     }
 
     private CompletableFuture<ObjectNode> awaitAndSettle(Response firstResponse) {
@@ -207,6 +207,7 @@ final class Acquisition {
                         });
     }
 
+    /** Accepts the grant with a no-op cancel, or cancels the acquire if it was not granted. */
     private CompletableFuture<Response> settle(boolean isGranted) {
         return ask(new Request.CancelAcquire(
                         session.id(),
@@ -233,7 +234,7 @@ final class Acquisition {
                 .findFirst()
                 .flatMap(
                         grant ->
-                                new HoldKey(number.value(), grant.token(), lock.name())
+                                new HoldKey(number.value(), grant.token(), lockRequest.name())
                                         .jsonIfHeld(keptAlive))
                 .orElseThrow(
                         () ->
@@ -247,14 +248,14 @@ final class Acquisition {
         return new ApiError(
                 ApiError.Code.STILL_WAITING,
                 "\"%s\" is not granted yet: repeat this request within 5 s to keep its place in the queue"
-                        .formatted(lock.name()));
+                        .formatted(lockRequest.name()));
     }
 
     private ApiError notGrantedError() {
         return new ApiError(
                 ErrorCode.NOT_AVAILABLE,
                 "\"%s\" was not granted in time, or this acquire has ended: try again with a new requestId"
-                        .formatted(lock.name()));
+                        .formatted(lockRequest.name()));
     }
 
     private CompletableFuture<Response> ask(Request request) {

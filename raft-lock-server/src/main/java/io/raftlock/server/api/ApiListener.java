@@ -2,6 +2,7 @@ package io.raftlock.server.api;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -87,11 +88,13 @@ public final class ApiListener implements AutoCloseable {
         }
         HttpRules rules = new HttpRules(BoundedBody.MAX_BYTES);
         ApiConnection connection = new ApiConnection(routes, connections, rules);
+        ChannelHandler tlsOrPlaintextHandler =
+                tls == null
+                        ? new PlainPort("API port")
+                        : tls.entrance(pipeline -> connection.markPlaintext());
         channel.pipeline()
                 .addLast(
-                        tls == null
-                                ? new PlainPort("API port")
-                                : tls.entrance(plain -> connection.markPlaintext()),
+                        tlsOrPlaintextHandler,
                         new HttpServerCodec(),
                         rules,
                         new BoundedBody(largeBodies),

@@ -41,7 +41,7 @@ final class Cancellation {
     }
 
     /**
-     * Cancels an acquire that the leader does not know, in case it has yet to arrive. Checks again
+     * Cancels every candidate number, in case the acquire has yet to reach the leader. Checks again
      * afterwards, because in the meantime the acquire may arrive and an {@link Acquisition} may
      * accept its grant.
      */
@@ -63,7 +63,7 @@ final class Cancellation {
 
     /**
      * Returns whether the acquire is waiting or granted. A force-released hold is reported as both
-     * granted and gone until the lock passes to its next holder.
+     * granted and ended ("gone") until the lock passes to its next holder.
      */
     private static boolean isLive(RequestNumber acquire, Response.KeptAlive keptAlive) {
         return !keptAlive.gone().contains(acquire.value())
@@ -95,6 +95,7 @@ final class Cancellation {
                         });
     }
 
+    /** Returns the number of the request that cancels the given acquire. */
     private RequestNumber cancelRequestNumber(RequestNumber acquire) {
         return RequestNumber.of(call.fields(), "requestId", "cancel " + acquire.value());
     }

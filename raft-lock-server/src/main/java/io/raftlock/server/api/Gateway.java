@@ -181,7 +181,7 @@ final class Gateway {
                 retryOrFail(new ApiError(ApiError.Code.UNAUTHENTICATED, refused.message()));
             } else if (answer instanceof Response.Unknown) {
                 link.close();
-                retryOrFail(links.noAnswer());
+                retryOrFail(links.leaderUnreachableError());
             } else if (!(answer instanceof Response.Welcome)) {
                 discardLink(link, answer);
             } else if (session == null) {
@@ -205,7 +205,7 @@ final class Gateway {
             retryOrFail(
                     answer instanceof Response.Refused refused
                             ? ApiError.of(refused)
-                            : Links.noLeader());
+                            : Links.noLeaderError());
         }
 
         private void send(Link link) {
@@ -234,10 +234,10 @@ final class Gateway {
             if (answer instanceof Response.Refused refused) {
                 onRefused(refused);
             } else if (answer instanceof Response.NotLeader) {
-                retryOrFail(Links.noLeader());
+                retryOrFail(Links.noLeaderError());
             } else if (answer instanceof Response.Unknown) {
                 mayHaveTakenEffect = !(request instanceof Request.Inspection);
-                retryOrFail(Links.noLeader());
+                retryOrFail(Links.noLeaderError());
             } else {
                 result.complete(answer);
             }
@@ -256,8 +256,8 @@ final class Gateway {
         }
 
         /**
-         * Retries or fails the request, after an error that does not reveal whether earlier
-         * attempts took effect.
+         * Retries after a transient error until the timeout, and otherwise fails the request. The
+         * outcome is reported as unknown if an earlier attempt may have taken effect.
          */
         private void retryOrFail(ApiError error) {
             boolean isTransient = error.is(ApiError.Code.NO_LEADER) || error.is(ErrorCode.BUSY);

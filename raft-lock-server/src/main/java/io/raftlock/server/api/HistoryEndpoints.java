@@ -61,7 +61,7 @@ final class HistoryEndpoints {
                         query(fields),
                         cursor(fields),
                         (int) fields.number("limit", 1, MAX_HOLDS, DEFAULT_HOLDS),
-                        false);
+                        /* mayFollowerAnswer= */ false);
         return gateway.ask(call.caller(), request)
                 .thenCompose(
                         page ->
@@ -75,7 +75,8 @@ final class HistoryEndpoints {
         int maxHolds = request.most();
         CompletableFuture<Response.History> result = CompletableFuture.completedFuture(page);
         for (String address : HistoryPages.nodesToAsk(page)) {
-            // Ask no other node for a caller with a client certificate: it cannot be forwarded.
+            // Skip the node if the caller uses a client certificate, which cannot be forwarded, or
+            // if no file descriptor can be spared.
             if (caller.certificateName().isEmpty() && FileDescriptors.Use.GATEWAY.tryTake()) {
                 Link link = connector.toNode(address, caller);
                 CompletableFuture<Response> otherResponse =

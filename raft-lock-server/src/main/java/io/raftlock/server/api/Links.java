@@ -46,6 +46,7 @@ final class Links {
     /**
      * Returns a link to the leader, which may still be connecting.
      *
+     * @param isWaiting whether a session is waiting for a lock; its links are evicted last
      * @throws ApiError if no link can be opened now
      */
     Link get(
@@ -76,7 +77,7 @@ final class Links {
         }
         Link link = platform.toLeader(leadership, caller);
         if (link == null) {
-            throw noLeader();
+            throw noLeaderError();
         }
         links.put(key, link);
         link.onClose(() -> links.remove(key, link));
@@ -136,7 +137,7 @@ final class Links {
 
     private ApiError certificateNotForwardableError() {
         return node.addressOfOther(leaderId).isEmpty()
-                ? noLeader()
+                ? noLeaderError()
                 : new ApiError(
                         ApiError.Code.NOT_LEADER,
                         "a client certificate cannot be forwarded: send the request to the leader %s, or use a user name and secret"
@@ -144,10 +145,10 @@ final class Links {
     }
 
     /** Returns the error for a link on which the leader has not answered. */
-    ApiError noAnswer() {
+    ApiError leaderUnreachableError() {
         String address = node.addressOfOther(leaderId);
         return address.isEmpty()
-                ? noLeader()
+                ? noLeaderError()
                 : new ApiError(
                         ApiError.Code.NO_LEADER,
                         ("this node cannot reach the leader %s at its client address %s: try"
@@ -156,7 +157,7 @@ final class Links {
                                 .formatted(leaderId, address));
     }
 
-    static ApiError noLeader() {
+    static ApiError noLeaderError() {
         return new ApiError(
                 ApiError.Code.NO_LEADER,
                 "this node cannot reach a leader: try again, or use another node");

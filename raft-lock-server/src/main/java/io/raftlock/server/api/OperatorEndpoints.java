@@ -69,7 +69,7 @@ final class OperatorEndpoints {
                 .thenApply(
                         answer ->
                                 answer instanceof Response.LockDetails lock
-                                        ? status(token, lock)
+                                        ? tokenStatus(token, lock)
                                         : "stale")
                 .thenApply(
                         status ->
@@ -78,7 +78,7 @@ final class OperatorEndpoints {
                                         .put("status", status));
     }
 
-    private static String status(long token, Response.LockDetails lock) {
+    private static String tokenStatus(long token, Response.LockDetails lock) {
         List<LockParty> holders = lock.holders();
         if (holders.stream().anyMatch(each -> each.token() <= token && token <= each.lastToken())) {
             return "current";

@@ -17,7 +17,7 @@ record RequestNumber(long value) {
         return new RequestNumber(HttpNumbers.of(id(fields, field), operation));
     }
 
-    /** Derives the number of an acquire of the lock that the fields name. */
+    /** Derives the number of an acquire from its request id, mode and lock name. */
     static RequestNumber ofAcquire(Fields fields, String field, String mode) {
         return new RequestNumber(HttpNumbers.ofAcquire(id(fields, field), mode, fields.name()));
     }

@@ -35,8 +35,8 @@ final class Admission {
     private static final long FNV_PRIME = 0x100000001b3L;
     private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
 
-    // Holds per lock in this minute, indexed by a hash of the name. Locks that collide share an
-    // allowance, but the hash changes every minute.
+    // The number of holds per lock this minute, indexed by a hash of the name. Locks that collide
+    // share an allowance, but the hash changes every minute.
     private final byte[] lostCounts = new byte[1 << COUNTER_BITS];
     private final byte[] longCounts = new byte[1 << COUNTER_BITS];
     private final byte[] shortCounts = new byte[1 << COUNTER_BITS];
@@ -120,7 +120,7 @@ final class Admission {
         return hash ^ (hash >>> Integer.SIZE);
     }
 
-    /** A rate limiter that starts full. Each token costs a fixed amount of elapsed time. */
+    /** A rate limiter that starts full. It gains one token every {@code costMillis}. */
     private static final class TokenBucket {
         private static final long SECOND_MILLIS = 1_000;
 

@@ -13,6 +13,9 @@ import java.util.List;
  * @param position the log position of the last recorded entry
  * @param term the term of the last recorded entry
  * @param clockMillis the cluster time of the last recorded entry
+ * @param usage the storage used by each partition of the store
+ * @param gaps the ranges of the log for which the store lacks holds
+ * @param offsets the offsets that convert cluster times to wall-clock times
  */
 public record Checkpoint(
         String clusterId,
@@ -28,6 +31,7 @@ public record Checkpoint(
     /**
      * The storage used by a {@link Space}.
      *
+     * @param code the space's {@link Space#code}
      * @param bytes the uncompressed size of the space's keys and values
      */
     public record Usage(int code, long bytes) {}

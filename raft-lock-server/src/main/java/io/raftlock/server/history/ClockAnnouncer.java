@@ -33,7 +33,10 @@ final class ClockAnnouncer {
 
     private Command.@Nullable AnnounceClock announcement;
 
-    /** The cluster time of the last valid measurement, after which a changed offset applies. */
+    /**
+     * The cluster time of the last valid measurement. If the next one finds a different offset,
+     * that offset applies after this time.
+     */
     private long lastMeasuredMillis;
 
     private long nextAnnouncementMillis;

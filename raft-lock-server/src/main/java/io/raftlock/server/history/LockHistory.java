@@ -94,7 +94,7 @@ public final class LockHistory implements AutoCloseable {
     private volatile boolean isClosing;
 
     // Owned by the history thread.
-    private final StoreKeeper keeper;
+    private final StoreKeeper storeKeeper;
     private final BusyLocks busyLocks = new BusyLocks();
     private long lastSampleNanos = System.nanoTime();
     private long lastExpiryNanos = lastSampleNanos;
@@ -104,7 +104,7 @@ public final class LockHistory implements AutoCloseable {
         this.node = node;
         this.retention = retention;
         epochMillis = clock;
-        keeper = new StoreKeeper(directory, sizeBytes);
+        storeKeeper = new StoreKeeper(directory, sizeBytes);
         thread.setDaemon(true);
     }
 
@@ -225,7 +225,7 @@ public final class LockHistory implements AutoCloseable {
     // -- history thread
 
     private void run() {
-        try (keeper) {
+        try (storeKeeper) {
             boolean isLastCycle = false;
             while (!isLastCycle) {
                 isLastCycle = isClosing;
@@ -240,10 +240,10 @@ public final class LockHistory implements AutoCloseable {
     private void runCycle() {
         Query query = queries.poll();
         try {
-            keeper.open(node.clusterId());
+            storeKeeper.open(node.clusterId());
             drain();
             countUnloggedFailures();
-            sampleQueues();
+            sampleWaitQueues();
             expireIfDue();
             if (query != null && !query.response().isDone()) {
                 query.response().complete(query.supplier().get());
@@ -252,13 +252,13 @@ public final class LockHistory implements AutoCloseable {
             if (query != null) {
                 query.response().completeExceptionally(failure);
             }
-            keeper.failed(failure);
+            storeKeeper.onFailure(failure);
         }
     }
 
     /** Drains the queue into the store, or drops the entries if the store cannot be written. */
     private void drain() throws IOException {
-        Recorder recorder = keeper.current();
+        Recorder recorder = storeKeeper.current();
         boolean isDiskLow = node.isDiskLow();
         ClockAnnouncer activeAnnouncer = announcer;
         long nowMillis = epochMillis.getAsLong();
@@ -290,9 +290,9 @@ public final class LockHistory implements AutoCloseable {
         }
         if (recorder != null && hasRecorded) {
             recorder.commit();
-            keeper.logRecovery();
+            storeKeeper.logRecovery();
         } else if (isDiskLow) {
-            keeper.logOutage("the disk is almost full");
+            storeKeeper.logOutage("the disk is almost full");
         }
     }
 
@@ -320,7 +320,7 @@ public final class LockHistory implements AutoCloseable {
      * Samples the lengths of the wait queues. The waiting time of a lock is the length of its
      * queue, summed over time.
      */
-    private void sampleQueues() {
+    private void sampleWaitQueues() {
         long nowNanos = System.nanoTime();
         if (nowNanos - lastSampleNanos < CYCLE_NANOS) {
             return;
@@ -338,7 +338,7 @@ public final class LockHistory implements AutoCloseable {
     }
 
     private void expireIfDue() throws IOException {
-        Recorder recorder = keeper.current();
+        Recorder recorder = storeKeeper.current();
         if (recorder != null && System.nanoTime() - lastExpiryNanos > EXPIRY_INTERVAL_NANOS) {
             lastExpiryNanos = System.nanoTime();
             recorder.expire(epochMillis.getAsLong() - retention.toMillis());
@@ -352,7 +352,7 @@ public final class LockHistory implements AutoCloseable {
                         ? CurrentHolds.read(node.log(), request.query(), isVisible)
                         : CurrentHolds.read(node.log(), List.of());
         drain();
-        Recorder recorder = keeper.current();
+        Recorder recorder = storeKeeper.current();
         return recorder == null
                 ? unavailablePage()
                 : response(

@@ -62,7 +62,7 @@ final class Recorder implements AutoCloseable {
                             .mapToLong(Checkpoint.Usage::bytes)
                             .sum());
         }
-        try (HoldStore.Cursor lostHolds = store.scan(Space.LOST, scanStart(Space.LOST), false)) {
+        try (HoldStore.Cursor lostHolds = store.scan(Space.LOST, scanStart(Space.LOST), /* isBackward= */ false)) {
             for (; lostHolds.key() != null; lostHolds.advance()) {
                 admission.restore(lostHolds.hold());
             }
@@ -96,8 +96,8 @@ final class Recorder implements AutoCloseable {
     }
 
     /**
-     * Returns all gaps, including the range not yet recorded up to the state machine's given
-     * position and cluster time.
+     * Returns all gaps, including one for the entries that the state machine has applied but that
+     * are not recorded yet.
      */
     List<HistoryGap> gapsUpTo(long statePosition, long stateMillis) {
         List<HistoryGap> allGaps = new ArrayList<>(gaps.all());
@@ -188,7 +188,7 @@ final class Recorder implements AutoCloseable {
     }
 
     private void evict(Space space, LongPredicate shouldEvict) throws IOException {
-        try (HoldStore.Cursor holds = store.scan(space, scanStart(space), false)) {
+        try (HoldStore.Cursor holds = store.scan(space, scanStart(space), /* isBackward= */ false)) {
             HoldKey key = holds.key();
             for (int count = 0;
                     count < MAX_HOLDS_PER_EVICTION

@@ -39,8 +39,7 @@ final class Search {
     private static final int MAX_BYTES_PER_CHAR = 3;
 
     /**
-     * How many stored holds are examined to find the hold that was granted next after a given hold
-     * ended. One is not enough, because the holds of a shared lock do not end in the order of their
+     * How many stored holds {@link #successorOf} examines. One is not enough, because the holds of a shared lock do not end in the order of their
      * grants.
      */
     private static final int MAX_SUCCESSOR_CANDIDATES = 256;
@@ -102,11 +101,11 @@ final class Search {
             if (query.isPrefix()) {
                 for (Space space : Space.values()) {
                     if (!query.isLostOnly() || space == Space.LOST || space == Space.OFTEN_LOST) {
-                        cursors.add(recorder.store().scan(space, upperBound, true));
+                        cursors.add(recorder.store().scan(space, upperBound, /* isBackward= */ true));
                     }
                 }
             } else {
-                cursors.add(recorder.store().scan(query.name(), upperBound, true));
+                cursors.add(recorder.store().scan(query.name(), upperBound, /* isBackward= */ true));
             }
             HoldRecord.Id cursor = scan(cursors);
             return new Page(
@@ -191,7 +190,7 @@ final class Search {
         List<HoldRecord> candidates =
                 new ArrayList<>(CurrentHolds.read(log, List.of(hold.name())).holds());
         try (HoldStore.Cursor holds =
-                recorder.store().scan(hold.name().value(), hold.id(), false)) {
+                recorder.store().scan(hold.name().value(), hold.id(), /* isBackward= */ false)) {
             for (int count = 0; count < MAX_SUCCESSOR_CANDIDATES && holds.key() != null; count++) {
                 candidates.add(holds.hold());
                 holds.advance();

@@ -68,7 +68,7 @@ final class StoreKeeper implements AutoCloseable {
      * Handles a failure by closing the store, which loses uncommitted changes. A damaged store is
      * replaced at once; any other is reopened later.
      */
-    void failed(Throwable failure) {
+    void onFailure(Throwable failure) {
         close();
         nextRetryNanos = System.nanoTime() + RETRY_NANOS;
         if (failure instanceof DamagedStoreException) {
