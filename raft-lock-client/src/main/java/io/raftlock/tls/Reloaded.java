@@ -33,18 +33,18 @@ public final class Reloaded<T> implements Supplier<T> {
     private volatile T value;
 
     /**
-     * Reads the files.
+     * Loads the initial value from the files.
      *
-     * @param read throws an {@link IllegalArgumentException} if they cannot be used
+     * @param read loads the value, or throws {@link IllegalArgumentException} on invalid contents
      */
     public Reloaded(List<Path> files, Supplier<T> read) {
         this(files, read, previous -> read.get());
     }
 
     /**
-     * Reads the files.
+     * Loads the initial value from the files.
      *
-     * @param read throws an {@link IllegalArgumentException} if they cannot be used
+     * @param read loads the value, or throws {@link IllegalArgumentException} on invalid contents
      * @param reloader reloads the value from changed files, given the value in use; throws as
      *     {@code read} does
      */
@@ -68,7 +68,7 @@ public final class Reloaded<T> implements Supplier<T> {
      * Reads a value that also depends on certificates in memory.
      *
      * @param suppliers return those certificates, which are watched for changes like the files
-     * @param read throws an {@link IllegalArgumentException} if they cannot be used
+     * @param read loads the value, or throws {@link IllegalArgumentException} on invalid contents
      */
     public static <T> Reloaded<T> of(
             List<Path> files, List<Supplier<?>> suppliers, Supplier<T> read) {

@@ -71,8 +71,8 @@ public final class Callbacks {
     }
 
     /**
-     * Hands the batch of callbacks gathered by {@link #addToBatch} over to their executor. Must be
-     * called on the loop, and can be retried if it throws.
+     * Submits the callbacks gathered by {@link #addToBatch} to their executor. Must be called on
+     * the loop, and can be retried if it throws.
      */
     public void handOverGathered() {
         if (batch.isEmpty()) {

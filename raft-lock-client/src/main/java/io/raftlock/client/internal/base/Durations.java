@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Checks, converts and formats the durations that callers pass. */
 public final class Durations {
-    private static final Duration LONGEST_HOLD = Duration.ofMillis(ProtocolLimits.MAX_HOLD_MILLIS);
+    private static final Duration MAX_HOLD_TIME = Duration.ofMillis(ProtocolLimits.MAX_HOLD_MILLIS);
 
     /** The cap on waits, so that subtracting one deadline from another cannot overflow. */
-    private static final long LONGEST_WAIT_NANOS = Long.MAX_VALUE / 2;
+    private static final long MAX_WAIT_NANOS = Long.MAX_VALUE / 2;
 
     private Durations() {}
 
@@ -23,7 +23,7 @@ public final class Durations {
 
     /** Returns the time on the loop's clock at which a wait that begins now ends. */
     public static long deadline(Loop loop, long waitNanos) {
-        return loop.nanoTime() + Math.min(waitNanos, LONGEST_WAIT_NANOS);
+        return loop.nanoTime() + Math.min(waitNanos, MAX_WAIT_NANOS);
     }
 
     /**
@@ -48,7 +48,7 @@ public final class Durations {
      * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
      */
     public static long holdMillis(String name, Duration duration) {
-        if (duration.isZero() || duration.isNegative() || duration.compareTo(LONGEST_HOLD) > 0) {
+        if (duration.isZero() || duration.isNegative() || duration.compareTo(MAX_HOLD_TIME) > 0) {
             throw new IllegalArgumentException(
                     "%s must be positive and at most ten years, but was %s; without it, a hold lasts as long as the session"
                             .formatted(name, seconds(duration)));
@@ -62,7 +62,7 @@ public final class Durations {
      */
     public static long lifetimeMillis(Duration lifetime) {
         Objects.requireNonNull(lifetime, "lifetime");
-        if (lifetime.isZero() || lifetime.isNegative() || lifetime.compareTo(LONGEST_HOLD) > 0) {
+        if (lifetime.isZero() || lifetime.isNegative() || lifetime.compareTo(MAX_HOLD_TIME) > 0) {
             throw new IllegalArgumentException(
                     "a lifetime must be positive and at most ten years, but was "
                             + seconds(lifetime));
@@ -72,7 +72,7 @@ public final class Durations {
 
     public static Duration requireCacheTime(Duration time) {
         Objects.requireNonNull(time, "time");
-        if (time.isNegative() || time.compareTo(LONGEST_HOLD) > 0) {
+        if (time.isNegative() || time.compareTo(MAX_HOLD_TIME) > 0) {
             throw new IllegalArgumentException(
                     "cacheFor must be from zero to ten years, but was " + seconds(time));
         }

@@ -21,8 +21,8 @@ public final class LossWatcher {
     static final LossWatcher SHARED = new LossWatcher("raft-lock-watcher");
 
     /**
-     * The watcher for watches that never allocate. They have their own thread because, on a full
-     * heap, each allocation waits for a garbage collection.
+     * Runs the urgent checks, which never allocate. They need their own thread because, on a full
+     * heap, the other checks wait for a garbage collection at each allocation.
      */
     private static final LossWatcher URGENT = new LossWatcher("raft-lock-interrupter");
 

@@ -51,12 +51,15 @@ public final class OptionValues implements Cloneable {
     public @Nullable Boolean asyncRelease;
 
     /**
-     * Whether {@code RaftLockClient.takeUp} discards the minimum hold time of the detached hold
-     * that it claims.
+     * Whether a reservation's minimum hold time is discarded when {@code RaftLockClient.takeUp}
+     * turns the reservation into a hold of this session.
      */
     public boolean replacesMinHold;
 
-    /** Whether an acquire that times out throws, unless another owner is known to hold the lock. */
+    /**
+     * Whether a timeout counts as an outage, so that the acquire throws. This does not apply if
+     * another owner is known to hold the lock.
+     */
     public boolean failsIfUnavailable;
 
     /** Returns a changed copy. */
@@ -78,7 +81,7 @@ public final class OptionValues implements Cloneable {
                 maxHoldMillis,
                 metadata,
                 lock.mode(),
-                AcquireTerms.of(minHoldMillis, lock.others(), false));
+                AcquireTerms.of(minHoldMillis, lock.others(), /* isUntimed= */ false));
     }
 
     /**

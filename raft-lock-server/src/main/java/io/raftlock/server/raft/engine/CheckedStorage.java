@@ -101,7 +101,7 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
         return false;
     }
 
-    /** Records the reason, which the engine omits when it stops. */
+    /** Records why the storage failed, because the engine stops without giving a reason. */
     private void recordFailure(String message) {
         failures.note(message, new IllegalStateException(message));
     }

@@ -25,6 +25,8 @@ public interface ElectionControl {
     /** Starts a pre-vote, if this node is a follower whose election timeout is over. */
     void requestPreVotes();
 
-    /** Abandons this term's vote and starts a pre-vote, unless the outcome is already known. */
+    /**
+     * Abandons the election in this term and starts a pre-vote, unless a winner is already known.
+     */
     void abandonVote();
 }

@@ -51,12 +51,15 @@ final class EntryPacing {
     /** Commits faster than this are bound by CPU time, so overlapping them would only add work. */
     private static final long SLOW_COMMIT_NANOS = 2_500_000;
 
-    /** The most that one sample raises {@link #commitNanos}, so that a stall hardly counts. */
+    /**
+     * The maximum increase of {@link #commitNanos} per sample, so that one stall barely affects the
+     * estimate.
+     */
     private static final long MAX_RISE_NANOS = 50_000;
 
     private final int maxInFlight;
 
-    /** An estimate of the time that an entry needs if nothing delays it. */
+    /** The estimated time to commit an entry if nothing delays it. */
     private long commitNanos;
 
     private boolean isHoldingBack;

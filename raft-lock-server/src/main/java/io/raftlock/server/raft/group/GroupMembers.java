@@ -35,15 +35,19 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private final GroupSettings settings;
     private final FatalHandler fatalHandler;
 
-    // Set by open.
+    // The next four fields are null until startup sets them.
+
+    /** Joins the cluster at startup, and holds the member registry until the node stops. */
     private volatile @Nullable Joining joining;
+
     private volatile @Nullable MembershipChanger changer;
     private volatile @Nullable MemberViews views;
     private volatile @Nullable GraceKeeper graceKeeper;
 
     /**
-     * Whether the node has finished joining. This decides how the node stops if a restored cluster
-     * has replaced its cluster: by failing startup if false, or through the fatal handler if true.
+     * Whether the node has finished joining. A node must stop when it learns that a restored
+     * cluster has superseded its own: before it has joined, startup fails; afterwards, the fatal
+     * handler is called.
      */
     private volatile boolean hasJoined;
 
@@ -94,11 +98,11 @@ final class GroupMembers implements LogListener, AutoCloseable {
     }
 
     /** Waits until the node is a member; see {@link Joining#join}. */
-    DataDirectory join(Joining joiningNode, NettyRpcServer server, BooleanSupplier isStopped)
+    DataDirectory join(Joining currentJoining, NettyRpcServer server, BooleanSupplier isStopped)
             throws NodeStartException {
-        DataDirectory directory = joiningNode.join(server, isStopped);
+        DataDirectory directory = currentJoining.join(server, isStopped);
         hasJoined = true;
-        if (joiningNode.registry().isSuperseded()) {
+        if (currentJoining.registry().isSuperseded()) {
             // This failure is permanent: restarting with the same data cannot succeed.
             throw StartErrors.forGood(StartErrors.superseded(settings));
         }

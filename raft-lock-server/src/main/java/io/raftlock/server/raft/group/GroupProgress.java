@@ -120,12 +120,13 @@ final class GroupProgress implements AutoCloseable {
         ProgressWatch currentWatch = watch;
         boolean hasLeader = leadership().isServing(settings.nodeId());
         String outageReason = currentWatch == null ? "" : currentWatch.obstacle();
+        List<String> laggingVoters = currentWatch == null ? List.of() : currentWatch.behind();
         return new Response.Progress(
                 outageReason.isEmpty() && !hasLeader
                         ? settings.nodeId() + " knows of no leader"
                         : outageReason,
                 state.graceLeftMillis(),
-                currentWatch == null ? List.of() : currentWatch.behind(),
+                laggingVoters,
                 state.appliedIndex());
     }
 
@@ -138,7 +139,7 @@ final class GroupProgress implements AutoCloseable {
         private final Node node;
         private final EnginePositions log;
         private final Replication replication;
-        private final SnapshotHold hold = new SnapshotHold();
+        private final SnapshotHold snapshotHold = new SnapshotHold();
 
         RunningNode(Node node, EnginePositions log, Replication replication) {
             this.node = node;
@@ -154,7 +155,7 @@ final class GroupProgress implements AutoCloseable {
             long snapshotIndex = log.snapshot();
             replication.setSnapshot(snapshotIndex);
             boolean isPostponed =
-                    hold.shouldPostpone(
+                    snapshotHold.shouldPostpone(
                                     replication.isFollowerCatchingUp(),
                                     snapshotIndex,
                                     System.nanoTime())
@@ -195,6 +196,7 @@ final class GroupProgress implements AutoCloseable {
             return servingThreads;
         }
 
+        /** Returns why this node, as leader, would refuse new locks, or an empty string. */
         @Override
         public String refusal() {
             return state.footprintBytes() < stateLimitBytes

@@ -44,7 +44,10 @@ final class LeadershipTransfer {
         this.isLedByAnother = isLedByAnother;
     }
 
-    /** Returns true once the node does not lead, or false if no member took leadership in time. */
+    /**
+     * Transfers leadership to any live voter. Returns true on success or if this node was not the
+     * leader, and false if no member took over in time.
+     */
     boolean transfer(Node node, BooleanSupplier deadlinePassed) {
         if (!node.isLeader()) {
             return true;
@@ -92,14 +95,16 @@ final class LeadershipTransfer {
             Polling.until(
                     () -> node.getLastCommittedIndex() > lastIndex,
                     earlierDeadline(COMMIT_TIMEOUT, deadlinePassed));
+            // Sleep while the successor warms up.
             Polling.until(() -> false, earlierDeadline(WARM_UP_TIME, deadlinePassed));
         }
         return isTransferred;
     }
 
-    private static BooleanSupplier earlierDeadline(Duration time, BooleanSupplier deadlinePassed) {
-        BooleanSupplier timePassed = Polling.deadlineIn(time);
-        return () -> timePassed.getAsBoolean() || deadlinePassed.getAsBoolean();
+    private static BooleanSupplier earlierDeadline(
+            Duration timeout, BooleanSupplier deadlinePassed) {
+        BooleanSupplier timeoutElapsed = Polling.deadlineIn(timeout);
+        return () -> timeoutElapsed.getAsBoolean() || deadlinePassed.getAsBoolean();
     }
 
     /**

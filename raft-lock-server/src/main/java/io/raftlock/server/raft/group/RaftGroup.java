@@ -257,6 +257,7 @@ public final class RaftGroup implements ReplicatedLog {
 
     private void init(Node newNode, NodeOptions options) throws NodeStartException {
         boolean isUp = newNode.init(options);
+        // Both calls end the startup phase, and return any failure that was recorded during it.
         Failures.Failure failure = isUp ? failures.started() : failures.startFailed();
         if (failure != null) {
             throw new NodeStartException(failure.what(), failure.cause());
@@ -447,11 +448,13 @@ public final class RaftGroup implements ReplicatedLog {
 
     // -- state
 
+    /** Returns the newest log format that all members can read, or 0 if that is unknown. */
     @Override
     public int formatOfAll() {
         return formats.ofAll(members.others());
     }
 
+    /** Like {@link #formatOfAll}, but capped by each member's {@link #holdFormat} limit. */
     @Override
     public int unheldFormatOfAll() {
         return formats.unheldOfAll(members.others());

@@ -19,7 +19,7 @@ import java.util.List;
  */
 final class IntroductionText {
     private static final int INTRODUCTION_FIELD = 15;
-    private static final int FORMAT_LIMIT_FIELD = 14;
+    private static final int UPGRADE_LIMIT_FIELD = 14;
 
     private IntroductionText() {}
 
@@ -27,15 +27,15 @@ final class IntroductionText {
         return Empty.newBuilder().setUnknownFields(field(text)).build();
     }
 
-    static Int32Value encodeResponse(int format, int formatLimit, String text) {
+    static Int32Value encodeResponse(int format, int upgradeLimit, String text) {
         UnknownFieldSet fields =
-                field(text).toBuilder().mergeVarintField(FORMAT_LIMIT_FIELD, formatLimit).build();
+                field(text).toBuilder().mergeVarintField(UPGRADE_LIMIT_FIELD, upgradeLimit).build();
         return Int32Value.newBuilder().setValue(format).setUnknownFields(fields).build();
     }
 
     /** Returns the highest log format to which the peer allows an automatic upgrade. */
-    static int formatLimitIn(Int32Value answer) {
-        List<Long> values = answer.getUnknownFields().getField(FORMAT_LIMIT_FIELD).getVarintList();
+    static int upgradeLimitIn(Int32Value answer) {
+        List<Long> values = answer.getUnknownFields().getField(UPGRADE_LIMIT_FIELD).getVarintList();
         return values.isEmpty()
                 ? answer.getValue()
                 : (int) Math.min(answer.getValue(), values.get(0));

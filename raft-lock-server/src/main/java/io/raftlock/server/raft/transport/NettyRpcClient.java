@@ -124,7 +124,7 @@ final class NettyRpcClient implements RpcClient {
                                 .set(
                                         peer,
                                         format.getValue(),
-                                        IntroductionText.formatLimitIn(format));
+                                        IntroductionText.upgradeLimitIn(format));
                     }
                 };
         try {

@@ -42,8 +42,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Serves Raft requests from a node's peers. Bind it before the node starts, so that a port in use
- * fails the start. It serves requests from {@link #init} on, when the node is ready.
+ * Serves Raft requests from a node's peers. Call {@link #bind} before the node starts, so that
+ * startup fails if the port is in use. Call {@link #init} once the node is ready, to begin serving.
  */
 public final class NettyRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcServer.class);
@@ -112,8 +112,8 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     /**
-     * Binds the port. Peers can connect from now on, and are served from {@link #init} on. If this
-     * fails, the server cannot be used any more.
+     * Binds the port. Peers can then connect, but are not served until {@link #init} is called. If
+     * binding fails, the server cannot be used any more.
      */
     public void bind() throws IOException {
         ChannelFuture bindFuture =

@@ -35,6 +35,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
      */
     private static final long LATE_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** How long the event loop gets to read responses after a timer has fired late. */
     private static final long TIME_TO_READ_MILLIS = 1;
 
     private final Channel channel;

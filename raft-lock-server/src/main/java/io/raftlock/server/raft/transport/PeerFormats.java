@@ -36,8 +36,8 @@ public final class PeerFormats {
     }
 
     /**
-     * Holds back automatic upgrades at the given format, by advertising it to the peers as this
-     * node's limit.
+     * Prevents automatic upgrades beyond the given format, by advertising it to the peers as this
+     * node's upgrade limit.
      */
     public void hold(int format) {
         upgradeLimit = Math.min(newestFormat, format);
@@ -73,8 +73,8 @@ public final class PeerFormats {
     }
 
     /**
-     * Returns the newest format that all nodes can read and that none {@linkplain #hold holds
-     * back}, or 0 if any peer's format is unknown.
+     * Returns the newest format that all nodes can read and that exceeds no node's {@linkplain
+     * #hold upgrade limit}, or 0 if any peer's format is unknown.
      */
     public int unheldOfAll(Collection<Endpoint> peers) {
         return lowest(upgradeLimit, peers, Support::upgradeLimit);

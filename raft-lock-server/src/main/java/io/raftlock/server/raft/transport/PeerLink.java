@@ -131,8 +131,8 @@ final class PeerLink {
     }
 
     /**
-     * Sends a request without blocking. The callback runs on another thread, except for the
-     * response to an append request.
+     * Sends a request without blocking. The callback runs on its own executor, if it has one,
+     * except that the response to an append request is always handled on the event loop.
      */
     void call(Message request, InvokeCallback callback, long timeoutMillis)
             throws RemotingException {

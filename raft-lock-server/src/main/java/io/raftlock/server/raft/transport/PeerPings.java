@@ -93,7 +93,10 @@ public final class PeerPings {
         replies.keySet().retainAll(peers);
     }
 
-    /** Pings the peer, unless it has answered within the last second. */
+    /**
+     * Pings the peer if it has not replied within the last second, or if pings are {@linkplain
+     * #setUrgent urgent}.
+     */
     void ping(Endpoint peer, PeerLink link) {
         if (!link.isAccepted()) {
             replies.remove(peer);
