@@ -2,6 +2,7 @@ package io.raftlock.server.admin;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -67,11 +68,11 @@ public final class AdminListener implements AutoCloseable {
             return;
         }
         HttpRules rules = new HttpRules(AdminConnection.MAX_BODY_BYTES);
+        ChannelHandler tlsDetector =
+                tls == null ? new PlainPort("HTTP port") : tls.entrance(PlaintextRejector::install);
         channel.pipeline()
                 .addLast(
-                        tls == null
-                                ? new PlainPort("HTTP port")
-                                : tls.entrance(PlaintextRejector::install),
+                        tlsDetector,
                         new HttpServerCodec(),
                         rules,
                         // The timeouts follow the decoder, so that a partial request does not count

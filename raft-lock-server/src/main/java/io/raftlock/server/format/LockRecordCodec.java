@@ -80,13 +80,15 @@ final class LockRecordCodec {
      * from an earlier record; otherwise null.
      */
     private @Nullable Claim trackSet(Claim claim) {
-        if (!claim.lock().isSet()) {
+        boolean isLockSet = claim.lock().isSet();
+        if (!isLockSet) {
             return null;
         }
         ClaimId claimId = new ClaimId(claim.session(), claim.number());
         Claim known = trackSet(claimId);
         if (known == null) {
-            pendingSets.put(claimId, new PendingSet(claim, claim.lock().terms().others().size()));
+            int otherLockCount = claim.lock().terms().others().size();
+            pendingSets.put(claimId, new PendingSet(claim, otherLockCount));
         }
         return known;
     }
@@ -166,7 +168,8 @@ final class LockRecordCodec {
             out.writeByte(SET_BACK_REFERENCE);
         } else if (isFormatAtLeast(Snapshot.KINDS_FORMAT)) {
             OptionsCodec.write(out, request, claim.extras());
-            if (request.isSet()) {
+            boolean isLockSet = request.isSet();
+            if (isLockSet) {
                 out.writeName(request.name());
             }
         } else {
@@ -255,7 +258,8 @@ final class LockRecordCodec {
             return known;
         }
         OptionsCodec.Options options = OptionsCodec.readWithCaching(in, flags);
-        LockName name = options.terms().others().isEmpty() ? lock : in.readName();
+        boolean isLockSet = !options.terms().others().isEmpty();
+        LockName name = isLockSet ? in.readName() : lock;
         Claim claim =
                 new Claim(
                         in.readSession(),

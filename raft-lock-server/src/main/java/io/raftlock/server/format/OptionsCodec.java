@@ -29,6 +29,12 @@ final class OptionsCodec {
 
     private OptionsCodec() {}
 
+    /**
+     * The decoded options of an acquire. "Terms" are request options, unrelated to Raft terms.
+     *
+     * @param terms the options that each have their own flag
+     * @param extras further options, encoded as pairs of a field number and a value
+     */
     record Options(LockMode mode, AcquireTerms terms, ExtraTerms extras) {
         static final Options NONE = new Options(LockMode.MUTEX, AcquireTerms.NONE, ExtraTerms.NONE);
     }
@@ -74,7 +80,7 @@ final class OptionsCodec {
         }
     }
 
-    /** Reads options, rejecting the caching options and the extra terms, which were added later. */
+    /** Reads options, rejecting the caching and extra options, which were added later. */
     static Options read(FieldReader in) throws IOException {
         return read(in, in.readByte(), FLAGS_BEFORE_CACHING);
     }
@@ -95,7 +101,7 @@ final class OptionsCodec {
         LockMode mode = (flags & MODE) == 0 ? LockMode.MUTEX : readMode(in);
         long minHoldMillis = (flags & MIN_HOLD) == 0 ? 0 : in.readLong();
         List<LockName> others = (flags & OTHER_LOCKS) == 0 ? List.of() : readNames(in);
-        List<Long> inUse = (flags & IN_USE) == 0 ? List.of() : readNumbers(in);
+        List<Long> inUse = (flags & IN_USE) == 0 ? List.of() : readRequestNumbers(in);
         return new Options(
                 mode,
                 AcquireTerms.of(minHoldMillis, others, (flags & UNTIMED) != 0)
@@ -113,13 +119,13 @@ final class OptionsCodec {
             extras = extras.with(term, in.readLong());
         }
         if (extras.isEmpty()) {
-            // Older nodes reject the EXTRAS flag even with no terms, and all nodes must agree.
+            // Older nodes reject the EXTRAS flag even with no values, and all nodes must agree.
             throw new UnreadableException("an acquire has the EXTRAS flag but no extra terms");
         }
         return extras;
     }
 
-    private static List<Long> readNumbers(FieldReader in) throws IOException {
+    private static List<Long> readRequestNumbers(FieldReader in) throws IOException {
         List<Long> numbers = new ArrayList<>();
         for (int remaining = in.readShort(); remaining > 0; remaining--) {
             numbers.add(in.readLong());

@@ -71,7 +71,7 @@ public final class SnapshotCodec {
         for (LockRecord lock : snapshot.locks()) {
             locks.write(out, lock);
         }
-        StoredCodec.write(out, snapshot.format(), snapshot.deferred());
+        SnapshotPartsCodec.write(out, snapshot.format(), snapshot.deferred());
         if (hasRedisKeys(snapshot.format())) {
             DISK.writeFirst(out, snapshot.keyLimits(), keyLimitsComponentCount(snapshot.format()));
         }
@@ -144,14 +144,14 @@ public final class SnapshotCodec {
                         ? readList(in.readCount(), () -> DISK.read(in, Quota.class))
                         : List.of(),
                 hasLockKindsAndUsers(format)
-                        ? readList(in.readCount(), () -> StoredCodec.readLimit(in, format))
+                        ? readList(in.readCount(), () -> SnapshotPartsCodec.readLimit(in, format))
                         : List.of(),
                 hasLockKindsAndUsers(format)
-                        ? readList(in.readCount(), () -> StoredCodec.readLatch(in, format))
+                        ? readList(in.readCount(), () -> SnapshotPartsCodec.readLatch(in, format))
                         : List.of(),
                 readList(sessionCount, () -> readSession(in, format), keepRecords),
                 readList(lockCount, () -> locks.read(in), keepRecords),
-                StoredCodec.readDeferred(in, format),
+                SnapshotPartsCodec.readDeferred(in, format),
                 hasRedisKeys(format)
                         ? DISK.readFirst(in, KeyLimits.class, keyLimitsComponentCount(format))
                         : KeyLimits.NONE);
@@ -176,11 +176,11 @@ public final class SnapshotCodec {
             }
             out.writeInt(snapshot.limits().size());
             for (SemaphoreLimit limit : snapshot.limits()) {
-                StoredCodec.write(out, snapshot.format(), limit);
+                SnapshotPartsCodec.write(out, snapshot.format(), limit);
             }
             out.writeInt(snapshot.latches().size());
             for (LatchRecord latch : snapshot.latches()) {
-                StoredCodec.write(out, snapshot.format(), latch);
+                SnapshotPartsCodec.write(out, snapshot.format(), latch);
             }
         } else {
             Invariant.check(

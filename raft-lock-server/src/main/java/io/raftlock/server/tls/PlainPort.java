@@ -40,7 +40,7 @@ public final class PlainPort extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         if (bytes.isReadable()
-                && bytes.getByte(bytes.readerIndex()) == TlsEntrance.HANDSHAKE_RECORD_TYPE) {
+                && bytes.getByte(bytes.readerIndex()) == TlsDetector.HANDSHAKE_RECORD_TYPE) {
             bytes.release();
             logOf(ctx.channel())
                     .refused(

@@ -38,15 +38,14 @@ public final class TlsPort {
     }
 
     /**
-     * Returns the entrance of a new connection's pipeline: the handler that must come first, and
-     * that starts the TLS handshake. Later handlers see the channel become active once it is
-     * secured.
+     * Returns the handler that must come first in a new connection's pipeline. It detects TLS and
+     * starts the handshake. Later handlers see the channel become active once it is secured.
      *
      * @param refusePlaintext replaces the serving handlers with one that explains the refusal to a
      *     plaintext caller, if the protocol allows
      */
     public ChannelHandler entrance(Consumer<ChannelPipeline> refusePlaintext) {
-        return new TlsEntrance(this, refusePlaintext);
+        return new TlsDetector(this, refusePlaintext);
     }
 
     SslHandler handler(Channel caller) {

@@ -15,6 +15,8 @@ import java.util.function.Function;
 /**
  * The settings from a client's builder.
  *
+ * @param cacheFor how long an unused lock stays cached
+ * @param handOff the limit on passing a lock directly between callers in this client
  * @param clientName empty if there is none
  * @param metrics creates the metrics, given the client's name
  */

@@ -49,7 +49,8 @@ public final class MicrometerMetrics implements ClientMetrics {
     private final AtomicInteger cached = new AtomicInteger();
     private final AtomicInteger connected = new AtomicInteger();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
-    private final Diagnostics updates = new Diagnostics("raft-lock-metrics", MAX_QUEUED_UPDATES);
+    private final Diagnostics backgroundUpdates =
+            new Diagnostics("raft-lock-metrics", MAX_QUEUED_UPDATES);
     private boolean isClosed;
 
     /**
@@ -203,7 +204,7 @@ public final class MicrometerMetrics implements ClientMetrics {
     }
 
     private void update(LockRequest lock, Consumer<LockMeters> change) {
-        updates.run(() -> updateNow(lock, change));
+        backgroundUpdates.run(() -> updateNow(lock, change));
     }
 
     /** Applies an update. Locks must keep working whatever the application's code throws. */

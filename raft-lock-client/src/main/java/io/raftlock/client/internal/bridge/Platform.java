@@ -23,8 +23,8 @@ import java.util.random.RandomGenerator;
  * A client's only access to time, randomness, threads and the network. The simulation replaces it.
  *
  * @param background runs short tasks of the client that may block
- * @param random for pauses and the order of endpoints; any thread may use it
- * @param secrets for the secrets of sessions and detached holds; any thread may use it
+ * @param random randomizes retry delays and the order of endpoints; any thread may use it
+ * @param secrets generates the secrets of sessions and detached holds; any thread may use it
  * @param threadName the prefix of the names of the client's threads
  * @param host the host name that this process reports to the cluster
  * @param releaseResources runs when the client is closed

@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
 public final class ClientSession implements Lender, NumberedRequest.Session {
     private final Loop loop;
 
-    /** The loop's current run. An internal failure ends that run, and this session with it. */
+    /** The loop's generation when this session was created. An internal failure ends both. */
     private final SupervisedLoop.Generation generation;
 
     private final InternalLimits limits;
@@ -65,8 +65,8 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     /** Receives the session's events; implemented by {@link SessionKeeper}. */
     interface Keeper {
         /**
-         * Called when the cluster has confirmed the session, which extends the lease unless it has
-         * run out.
+         * Called when the cluster has confirmed that the session is alive. The lease has been
+         * renewed, unless it had already expired.
          */
         void confirmed(ClientSession session);
 

@@ -164,7 +164,8 @@ final class LocalQueues {
         // Set first, so that from here on no other thread can take the lock from the cache, and
         // each release is reported to the loop.
         lock.setAwaited(true);
-        if (lock.use() != null) {
+        boolean isInUse = lock.use() != null;
+        if (isInUse) {
             markLockHeld(queue);
             return;
         }

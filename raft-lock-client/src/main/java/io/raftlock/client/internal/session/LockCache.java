@@ -174,8 +174,8 @@ public final class LockCache implements CachedLock.Owner {
     void renewed(Hold clusterHold, Response answer) {
         CachedLock lock = byNumber.get(clusterHold.number());
         if (lock != null
-                && answer instanceof Response.Granted range
-                && lock.renewed(range.grant())) {
+                && answer instanceof Response.Granted renewal
+                && lock.renewed(renewal.grant())) {
             resumeWaiters(clusterHold.name());
         } else {
             evict(clusterHold.number());

@@ -258,7 +258,8 @@ final class SessionAcquires {
 
     void refused(AcquireCall call, Response.Refused refused) {
         ErrorCode code = refused.code();
-        if (call.triesFirst()
+        boolean wasSentWithoutQueueing = call.triesFirst();
+        if (wasSentWithoutQueueing
                 || (OVERTAKING_REFUSALS.contains(code) && mayHaveOvertakenRelease(call))) {
             if (prepareResubmission(call)) {
                 deferUntilReleasesFinish(call);
@@ -268,7 +269,7 @@ final class SessionAcquires {
         if (code == ErrorCode.ALREADY_HELD) {
             holds.lapsedHolds().conflictingWith(call).forEach(this::release);
         }
-        if (isCausedByLeftover(call, code)) {
+        if (mayBeCausedByLeftover(call, code)) {
             resubmit(call);
             return;
         }
@@ -298,7 +299,7 @@ final class SessionAcquires {
     }
 
     /** Whether the refusal may be due to an acquire or a hold that this client has given up. */
-    private boolean isCausedByLeftover(AcquireCall call, ErrorCode code) {
+    private boolean mayBeCausedByLeftover(AcquireCall call, ErrorCode code) {
         if (code == ErrorCode.ALREADY_HELD) {
             return !holds.isHeldAlready(call)
                     && (hasPendingCancelOrRelease(call) || mayResubmit(call));
@@ -322,6 +323,7 @@ final class SessionAcquires {
                 || sender.releasing().anyMatch(hold -> call.overlaps(hold.owner(), hold.names()));
     }
 
+    /** Counts a resubmission, and returns whether it is within the limit. */
     private static boolean mayResubmit(AcquireCall call) {
         return call.countResubmission() < MAX_RESUBMISSIONS;
     }

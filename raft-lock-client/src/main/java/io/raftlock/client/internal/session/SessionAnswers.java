@@ -36,6 +36,7 @@ final class SessionAnswers {
     }
 
     void answered(NumberedRequest request, Response response, long sentNanos) {
+        // A resubmitted acquire ignores late responses to its previous request number.
         if (session.endReason() != null || !request.wasSentBy(sentNanos)) {
             return;
         }
@@ -160,7 +161,10 @@ final class SessionAnswers {
         if (refused.code() == ErrorCode.NOT_HOLDER) {
             session.holdEnded(extend.hold().number(), LossReason.NO_LONGER_HELD);
             extend.lost(LossReason.NO_LONGER_HELD);
-        } else if (!extend.refused(refused)) {
+            return;
+        }
+        boolean isStillHeld = extend.refused(refused);
+        if (!isStillHeld) {
             failExtension(extend);
         }
     }

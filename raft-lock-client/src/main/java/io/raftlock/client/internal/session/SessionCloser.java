@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
  */
 final class SessionCloser {
     /** The maximum number of sessions waiting to be closed. Any more are left to expire. */
-    private static final int MAX_WAITING = 16;
+    private static final int MAX_PENDING_CLOSES = 16;
 
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -54,7 +54,7 @@ final class SessionCloser {
 
     /** Closes the session now, or as soon as there is a connection. */
     void close(ClientSession session, boolean hasLeaseRunOut) {
-        if (session.id().isEmpty() || sessionsToClose.size() == MAX_WAITING) {
+        if (session.id().isEmpty() || sessionsToClose.size() == MAX_PENDING_CLOSES) {
             return;
         }
         sessionsToClose.put(session, hasLeaseRunOut);

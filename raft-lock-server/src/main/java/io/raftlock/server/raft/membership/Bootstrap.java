@@ -40,25 +40,26 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
         /**
          * Wraps an introduction, treating one from a differently named cluster as no answer.
          *
-         * @param group the name of this node's cluster; old versions send no name and are assumed
-         *     to match
+         * @param clusterName the name of this node's cluster; old versions send no name and are
+         *     assumed to match
          */
-        static Answer of(Introduction introduction, String group) {
-            return introduction.group().isEmpty() || introduction.group().equals(group)
+        static Answer of(Introduction introduction, String clusterName) {
+            String peerClusterName = introduction.group();
+            return peerClusterName.isEmpty() || peerClusterName.equals(clusterName)
                     ? new Answer(introduction, "")
                     : none(
                             "a node of cluster %s answers there: correct \"members\" or \"cluster\""
-                                    .formatted(introduction.group()));
+                                    .formatted(peerClusterName));
         }
 
         static Answer none(String failure) {
             return new Answer(null, failure);
         }
 
-        boolean isFromMemberOf(String cluster) {
+        boolean isFromMemberOf(String clusterId) {
             return introduction != null
                     && introduction.enrollment().isMember()
-                    && introduction.enrollment().cluster().equals(cluster);
+                    && introduction.enrollment().cluster().equals(clusterId);
         }
 
         void ifIntroduced(Consumer<Introduction> action) {
@@ -149,33 +150,33 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
      */
     private @Nullable Step joinOrRefuse(Enrollment ownEnrollment, Map<String, Answer> answers) {
         String reporterId = "";
-        Enrollment cluster = null;
+        Enrollment newest = null;
         for (Map.Entry<String, Answer> each : answers.entrySet()) {
             Introduction introduction = each.getValue().introduction();
             if (introduction != null && introduction.enrollment().isMember()) {
                 Enrollment peerEnrollment = introduction.enrollment();
-                if (cluster == null || BY_EPOCH_AND_VERSION.compare(peerEnrollment, cluster) > 0) {
-                    cluster = peerEnrollment;
+                if (newest == null || BY_EPOCH_AND_VERSION.compare(peerEnrollment, newest) > 0) {
+                    newest = peerEnrollment;
                     reporterId = each.getKey();
                 }
             }
         }
-        return cluster == null ? null : joinOrRefuse(ownEnrollment, cluster, reporterId);
+        return newest == null ? null : joinOrRefuse(ownEnrollment, newest, reporterId);
     }
 
-    private Step joinOrRefuse(Enrollment ownEnrollment, Enrollment cluster, String reporterId) {
-        if (!ownEnrollment.disk().isEmpty() && cluster.hasMember(nodeId, ownEnrollment.disk())) {
+    private Step joinOrRefuse(Enrollment ownEnrollment, Enrollment newest, String reporterId) {
+        if (!ownEnrollment.disk().isEmpty() && newest.hasMember(nodeId, ownEnrollment.disk())) {
             return new Step.Join(
                     ownEnrollment
-                            .withState(State.MEMBER, cluster.cluster(), cluster.members())
-                            .withMembers(cluster.version(), cluster.members())
-                            .withOrigin(cluster.origin()));
+                            .withState(State.MEMBER, newest.cluster(), newest.members())
+                            .withMembers(newest.version(), newest.members())
+                            .withOrigin(newest.origin()));
         }
-        MemberRecord ownRecord = cluster.member(nodeId).orElse(null);
+        MemberRecord ownRecord = newest.member(nodeId).orElse(null);
         boolean isExpected =
-                ownRecord != null && ownRecord.disk().isEmpty() && cluster.version() > 0;
+                ownRecord != null && ownRecord.disk().isEmpty() && newest.version() > 0;
         // Older versions do not list their members, so this node may be one of them.
-        boolean isNew = ownRecord == null && !cluster.members().isEmpty();
+        boolean isNew = ownRecord == null && !newest.members().isEmpty();
         if (ownRecord != null && isExpected) {
             return new Step.AwaitAddition(ownRecord.raftAddress());
         }
@@ -219,10 +220,10 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
                 : new Step.Invite(ownEnrollment);
     }
 
-    private static boolean isInvited(@Nullable Introduction introduction, String cluster) {
+    private static boolean isInvited(@Nullable Introduction introduction, String clusterId) {
         return introduction != null
                 && introduction.enrollment().state() == State.INVITED
-                && introduction.enrollment().cluster().equals(cluster);
+                && introduction.enrollment().cluster().equals(clusterId);
     }
 
     private static Step waitForInvitation(Enrollment ownEnrollment) {

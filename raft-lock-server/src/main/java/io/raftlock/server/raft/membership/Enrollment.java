@@ -115,8 +115,8 @@ record Enrollment(
     }
 
     /** Returns a copy with the given state, cluster id and members. */
-    Enrollment withState(State nextState, String nextCluster, List<MemberRecord> nextMembers) {
-        return new Enrollment(nextState, disk, nextCluster, version, nextMembers, origin);
+    Enrollment withState(State nextState, String nextClusterId, List<MemberRecord> nextMembers) {
+        return new Enrollment(nextState, disk, nextClusterId, version, nextMembers, origin);
     }
 
     /** Returns a copy with the given membership version and members. */

@@ -30,8 +30,8 @@ public record Founding(String disk, String membershipText) {
     }
 
     /**
-     * Generates a new cluster id and a disk id for the founding member. See {@link Origin} for the
-     * numeric parameters.
+     * Generates a new cluster id and a disk id for the founding member. The numeric parameters
+     * become the cluster's {@link Origin}, with {@code epochBase} as its epoch.
      */
     public static Founding of(Member member, long epochBase, long graceMillis, long tokenLead) {
         String disk = Enrollment.randomId();

@@ -104,6 +104,7 @@ public final class GraceKeeper {
         // A cluster restored by an older version has no recorded duration, and may be unable to
         // decode the command.
         if (graceMillis() > 0) {
+            // If the restore started the tokens above the floor, keep the same margin.
             long floor = tokenFloor.getAsLong() + registry.enrollment().origin().tokenLead();
             log.propose(
                     new Command.RestartGrace(floor, graceMillis()),

@@ -17,11 +17,11 @@ final class Inquiry implements AutoCloseable {
     /** Enough for a round trip and an fsync at the peer, even a slow one. */
     private static final int ANSWER_TIMEOUT_MILLIS = 2_000;
 
-    private final String cluster;
+    private final String clusterName;
     private final Introducer introducer;
 
     Inquiry(GroupSettings settings, Endpoint self) {
-        cluster = settings.cluster();
+        clusterName = settings.cluster();
         introducer =
                 new Introducer(
                         self,
@@ -73,7 +73,7 @@ final class Inquiry implements AutoCloseable {
                 introduction.isEmpty()
                         ? Introduction.ofOldVersion(id)
                         : Introduction.parse(introduction),
-                cluster);
+                clusterName);
     }
 
     private static Answer noAnswer(Throwable failure) {

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Identifies a node in the first request and response on each peer connection.
  *
- * @param group name of the cluster, as configured
+ * @param group the configured name of the cluster, whose id is {@link Enrollment#cluster}
  * @param isInvitation whether the receiver should save {@code enrollment} as its own, while keeping
  *     its own disk id
  */

@@ -134,8 +134,8 @@ public final class Joining {
                                                 : member)
                         .toList();
         // Only one member generates the cluster id, so that all agree on it.
-        String cluster = Bootstrap.isInviter(self, newEnrollment) ? Enrollment.randomId() : "";
-        return newEnrollment.withState(State.MEMBER, cluster, members);
+        String clusterId = Bootstrap.isInviter(self, newEnrollment) ? Enrollment.randomId() : "";
+        return newEnrollment.withState(State.MEMBER, clusterId, members);
     }
 
     private void save(Enrollment enrollment) throws IOException, NodeStartException {

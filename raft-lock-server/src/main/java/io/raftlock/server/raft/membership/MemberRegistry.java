@@ -349,7 +349,8 @@ public final class MemberRegistry implements Introductions {
 
     private boolean belongsToAnotherCluster(Introduction peer) {
         Enrollment peerEnrollment = peer.enrollment();
-        return !peer.group().equals(clusterName)
+        String peerClusterName = peer.group();
+        return !peerClusterName.equals(clusterName)
                 || (knowsCluster()
                         && !peerEnrollment.cluster().isEmpty()
                         && peerEnrollment.isMember()
@@ -381,7 +382,7 @@ public final class MemberRegistry implements Introductions {
             return;
         }
         Enrollment peerEnrollment = peer.enrollment();
-        String cluster =
+        String clusterId =
                 enrollment.cluster().isEmpty() ? peerEnrollment.cluster() : enrollment.cluster();
         List<MemberRecord> members =
                 enrollment.members().stream()
@@ -391,7 +392,7 @@ public final class MemberRegistry implements Introductions {
                                                 ? member.withDisk(peerEnrollment.disk())
                                                 : member)
                         .toList();
-        Enrollment updated = enrollment.withState(State.MEMBER, cluster, members);
+        Enrollment updated = enrollment.withState(State.MEMBER, clusterId, members);
         if (!updated.equals(enrollment)) {
             boolean unused = save(updated);
         }

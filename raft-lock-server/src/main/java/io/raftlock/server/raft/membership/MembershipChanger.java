@@ -47,7 +47,7 @@ public final class MembershipChanger implements AutoCloseable {
     private static final long ADVANCE_INTERVAL_MILLIS = 200;
     private static final int MAX_QUEUED_REQUESTS = 16;
 
-    /** The group in which this node takes part. */
+    /** The operations that the changer needs from this node's Raft group. */
     public interface Group {
         /** Returns the term in which this node leads, or 0. */
         long leaderTerm();

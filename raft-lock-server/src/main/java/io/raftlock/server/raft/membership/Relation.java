@@ -22,13 +22,15 @@ enum Relation {
     static Relation of(Introduction self, Introduction peer) {
         Enrollment ownEnrollment = self.enrollment();
         Enrollment peerEnrollment = peer.enrollment();
+        boolean hasSameClusterName = peer.group().equals(self.group());
+        boolean hasSameClusterId = peerEnrollment.cluster().equals(ownEnrollment.cluster());
         // A superseded peer counts too: it may have become superseded just now, on receiving this
         // node's introduction.
         boolean competes =
                 ownEnrollment.isMember()
                         && (peerEnrollment.isMember() || peerEnrollment.state() == State.SUPERSEDED)
-                        && peer.group().equals(self.group())
-                        && !peerEnrollment.cluster().equals(ownEnrollment.cluster())
+                        && hasSameClusterName
+                        && !hasSameClusterId
                         && (isListed(self, peerEnrollment) || isListed(peer, ownEnrollment));
         if (!competes) {
             return NONE;

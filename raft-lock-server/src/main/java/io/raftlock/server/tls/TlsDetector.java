@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * do not see a TLS connection, and so send nothing, until its handshake has succeeded. Owned by the
  * event loop.
  */
-final class TlsEntrance extends ChannelInboundHandlerAdapter {
+final class TlsDetector extends ChannelInboundHandlerAdapter {
     /**
      * The first byte of every TLS connection; protocol frames and HTTP requests never begin with
      * it.
@@ -30,7 +30,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
     private @Nullable Future<?> timer;
     private boolean hasReceivedFirstByte;
 
-    TlsEntrance(TlsPort port, Consumer<ChannelPipeline> refusePlaintext) {
+    TlsDetector(TlsPort port, Consumer<ChannelPipeline> refusePlaintext) {
         this.port = port;
         this.refusePlaintext = refusePlaintext;
     }

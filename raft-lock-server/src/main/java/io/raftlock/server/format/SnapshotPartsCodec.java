@@ -14,8 +14,8 @@ import java.io.IOException;
  * Encodes and decodes the latches, resized semaphores and {@linkplain Deferred deferred work} in
  * snapshots.
  */
-final class StoredCodec {
-    private StoredCodec() {}
+final class SnapshotPartsCodec {
+    private SnapshotPartsCodec() {}
 
     private static boolean hasLifetimes(int format) {
         return format >= Snapshot.LIFETIMES_FORMAT;
@@ -69,7 +69,8 @@ final class StoredCodec {
      * <ul>
      *   <li>the locks that still have waiters to admit;
      *   <li>the state of lock sets that other acquires have bypassed;
-     *   <li>the progress of the scan for locks that are free but blocked by a waiting set.
+     *   <li>the progress of the <i>review</i>, a scan for locks that are free but blocked by a
+     *       waiting set.
      * </ul>
      */
     static void write(FieldWriter out, int format, Deferred deferred) throws IOException {
