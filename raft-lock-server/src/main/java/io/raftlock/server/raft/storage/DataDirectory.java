@@ -8,12 +8,9 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -229,26 +226,14 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     static FileChannel lock(Path root) throws IOException, NodeStartException {
-        FileChannel channel =
-                FileChannel.open(
-                        root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        if (!tryLock(channel)) {
-            channel.close();
+        Optional<FileChannel> channel = LockFile.tryLock(root.resolve(LOCK));
+        if (channel.isEmpty()) {
             throw new NodeStartException(
                     ("data directory %s is in use by another process: stop that process, or give"
                                     + " each node a directory of its own")
                             .formatted(root));
         }
-        return channel;
-    }
-
-    private static boolean tryLock(FileChannel channel) throws IOException {
-        try {
-            FileLock fileLock = channel.tryLock();
-            return fileLock != null;
-        } catch (OverlappingFileLockException inThisProcess) {
-            return false;
-        }
+        return channel.get();
     }
 
     private static void prepare(Path root, Identity ownIdentity)

@@ -3,6 +3,7 @@ package io.raftlock.server.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.harness.host.Programs;
 import io.raftlock.server.raft.NodeStartException;
 
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 class DataDirectoryTest {
@@ -41,6 +43,21 @@ class DataDirectoryTest {
             assertThat(data.log()).isDirectory();
         }
         DataDirectory.open(temp, "c", "n1").close();
+    }
+
+    @Test
+    void aRefusedSecondOpenInTheSameProcessKeepsTheLock() throws Exception {
+        try (DataDirectory data = DataDirectory.open(temp, "c", "n1")) {
+            assertRefused(data.log().resolve(".."), "c", "n1", "is in use");
+            Programs.Result other = Programs.attempt(List.of(Programs.ofJdk("java"), "-cp", System.getProperty("java.class.path"), OtherProcess.class.getName(), temp.toString()));
+            assertThat(other.output()).contains("is in use by another process");
+        }
+    }
+
+    static final class OtherProcess {
+        public static void main(String[] arguments) throws Exception {
+            DataDirectory.open(Path.of(arguments[0]), "c", "n1").close();
+        }
     }
 
     @Test
