@@ -69,8 +69,8 @@ public final class AcquireOptions {
      * again on a machine whose clock is behind. Applies only to a single mutex, not to lock sets,
      * read-write locks or semaphores.
      *
-     * @param shortest the minimum hold time; rounded up to whole milliseconds; at most ten years, and not more than {@link
-     *     #maxHold}
+     * @param shortest the minimum hold time; rounded up to whole milliseconds; at most ten years,
+     *     and not more than {@link #maxHold}
      * @throws IllegalArgumentException if the time is zero, negative, more than ten years, or more
      *     than {@code maxHold}
      */

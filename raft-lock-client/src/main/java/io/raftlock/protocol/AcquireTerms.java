@@ -3,7 +3,8 @@ package io.raftlock.protocol;
 import java.util.List;
 
 /**
- * The less common options of an acquire. "Terms" means conditions here, and is unrelated to Raft terms.
+ * The less common options of an acquire. "Terms" means conditions here, and is unrelated to Raft
+ * terms.
  *
  * @param minHoldMillis how long after the grant the lock stays unavailable, even if the hold ends
  *     earlier
@@ -36,8 +37,8 @@ public record AcquireTerms(
     }
 
     /**
-     * Returns options that do not involve caching. Common values share an instance, because there may be
-     * millions of acquires.
+     * Returns options that do not involve caching. Common values share an instance, because there
+     * may be millions of acquires.
      */
     public static AcquireTerms of(long minHoldMillis, List<LockName> others, boolean isUntimed) {
         if (minHoldMillis == 0 && others.isEmpty()) {

@@ -1,13 +1,16 @@
 package io.raftlock.protocol;
 
 /**
- * Why a session ended, or why a hold ended that its owner had not released. The codes are part of the
- * protocol.
+ * Why a session ended, or why a hold ended that its owner had not released. The codes are part of
+ * the protocol.
  */
 public enum EndReason {
     /** No keep-alive arrived within the session's TTL. */
     SESSION_EXPIRED(1),
-    /** The client or an operator closed the session, or the session's user was removed or given a new secret. */
+    /**
+     * The client or an operator closed the session, or the session's user was removed or given a
+     * new secret.
+     */
     SESSION_CLOSED(2),
     /** The hold reached its time limit. */
     MAX_HOLD_REACHED(3),

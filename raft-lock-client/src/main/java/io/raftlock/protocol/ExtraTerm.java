@@ -3,9 +3,10 @@ package io.raftlock.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An acquire option (not a Raft term) that was added after {@link AcquireTerms} was published, and so cannot
- * be a component of that record. Adding a constant here is enough to carry an option through the
- * wire, the log and snapshots. An option's value is a number, and 0 means that it is not set.
+ * An acquire option (not a Raft term) that was added after {@link AcquireTerms} was published, and
+ * so cannot be a component of that record. Adding a constant here is enough to carry an option
+ * through the wire, the log and snapshots. An option's value is a number, and 0 means that it is
+ * not set.
  */
 public enum ExtraTerm {
     /**

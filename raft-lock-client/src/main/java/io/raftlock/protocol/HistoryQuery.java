@@ -24,7 +24,9 @@ public record HistoryQuery(
         return isPrefix ? lock.startsWith(name) : lock.equals(name);
     }
 
-    /** Whether the query's token is unset, or is between {@code first} and {@code last} inclusive. */
+    /**
+     * Whether the query's token is unset, or is between {@code first} and {@code last} inclusive.
+     */
     public boolean matchesTokens(long first, long last) {
         return token == 0 || (first <= token && token <= last);
     }

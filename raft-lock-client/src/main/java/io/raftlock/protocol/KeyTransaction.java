@@ -52,8 +52,8 @@ public record KeyTransaction(
     }
 
     /**
-     * Returns the names under which the transaction tries to {@linkplain Action#TAKE create} keys. A key is
-     * created only if its name is free and the step's guard is satisfied.
+     * Returns the names under which the transaction tries to {@linkplain Action#TAKE create} keys.
+     * A key is created only if its name is free and the step's guard is satisfied.
      */
     public List<LockName> taken() {
         List<LockName> taken = new ArrayList<>(1);

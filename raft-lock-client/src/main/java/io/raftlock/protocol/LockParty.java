@@ -8,7 +8,8 @@ package io.raftlock.protocol;
  * @param client the client that opened the session
  * @param metadata the metadata of the acquire
  * @param permits the permits held or wanted
- * @param sinceMillis the cluster time at which the hold began or, for a waiter, at which the leader first learned of the wait; 0 if unknown
+ * @param sinceMillis the cluster time at which the hold began or, for a waiter, at which the leader
+ *     first learned of the wait; 0 if unknown
  * @param untilMillis the hold's deadline on the cluster clock; 0 for no time limit
  * @param lastToken the highest token that the holder can have: above {@code token} if it caches the
  *     lock

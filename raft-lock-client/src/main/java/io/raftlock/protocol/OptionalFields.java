@@ -64,7 +64,8 @@ record OptionalFields(
         if (!extras.isEmpty()) {
             extras.values()
                     .forEach(
-                            (option, value) -> append(out, option.field(), () -> out.writeLong(value)));
+                            (option, value) ->
+                                    append(out, option.field(), () -> out.writeLong(value)));
         }
     }
 

@@ -362,7 +362,10 @@ public sealed interface Request {
      */
     record ListSessions(String secret, String cursor, int most) implements Inspection {}
 
-    /** Asks for the wait-for graph: the contended locks, with their holders and waiters. Since version 2. */
+    /**
+     * Asks for the wait-for graph: the contended locks, with their holders and waiters. Since
+     * version 2.
+     */
     record DescribeWaits(String secret, String prefix) implements Inspection {}
 
     /**
@@ -507,7 +510,9 @@ public sealed interface Request {
         }
     }
 
-    /** Asks any node for the id of its cluster and the members that it can reach. Since version 3. */
+    /**
+     * Asks any node for the id of its cluster and the members that it can reach. Since version 3.
+     */
     record DescribeCluster() implements Request {}
 
     /** Asks any node for its version and start time. Since version 4. Internal, not public API. */
@@ -597,7 +602,9 @@ public sealed interface Request {
         }
     }
 
-    /** Asks any node for the address of its Redis port. Since version 4. Internal, not public API. */
+    /**
+     * Asks any node for the address of its Redis port. Since version 4. Internal, not public API.
+     */
     record DescribeRedisPort() implements Request {}
 
     /**

@@ -213,7 +213,8 @@ final class FoundingOptions {
      * Prints what the new cluster inherits from the lost one, and which holders the restore grace
      * period does not cover.
      */
-    static void printRestoredContents(SurvivingState survivingState, long graceMillis, Output output) {
+    static void printRestoredContents(
+            SurvivingState survivingState, long graceMillis, Output output) {
         RestoredContents contents = new RestoredContents(survivingState.state());
         contents.lines().forEach(output.messageWriter()::println);
         output.messageWriter().println(contents.gracePeriodWarning(graceMillis));

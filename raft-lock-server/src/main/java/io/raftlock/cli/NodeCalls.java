@@ -152,7 +152,9 @@ final class NodeCalls implements AutoCloseable {
                         ? ask(connection, request)
                         : open(connection, node, tlsClient, timeouts)
                                 .thenCompose(
-                                        greeting -> askIfHandshakeSucceeded(connection, greeting, request));
+                                        greeting ->
+                                                askIfHandshakeSucceeded(
+                                                        connection, greeting, request));
         return response.orTimeout(timeouts.total().toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete(
                         (answer, failure) -> {

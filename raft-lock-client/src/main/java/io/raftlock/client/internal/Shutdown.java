@@ -84,8 +84,8 @@ public final class Shutdown {
     }
 
     /**
-     * Runs a step on the loop that eventually completes {@code wait}. That promise also completes if the client has an internal failure,
-     * since nothing is then left to wait for.
+     * Runs a step on the loop that eventually completes {@code wait}. That promise also completes
+     * if the client has an internal failure, since nothing is then left to wait for.
      */
     private void startWait(CallPromise<Boolean> wait, Runnable step) {
         loop.submit(wait, cause -> wait.complete(true), step);

@@ -28,9 +28,7 @@ public interface JobControl extends AutoCloseable {
         return launcher == null ? new DirectControl() : Launcher.connect(launcher);
     }
 
-    /**
-     * Whether the command receives its arguments byte for byte, whatever the locale.
-     */
+    /** Whether the command receives its arguments byte for byte, whatever the locale. */
     boolean keepsArguments();
 
     /** Starts queuing signals for {@link #awaitSignal}. Until then, they terminate this process. */

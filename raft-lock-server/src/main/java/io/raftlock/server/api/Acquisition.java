@@ -98,7 +98,11 @@ final class Acquisition {
     private CompletableFuture<Response> acquire(boolean mayQueue) {
         return ask(
                 new Request.Acquire(
-                        session.id(), number.value(), number.answeredUpTo(), mayQueue, lockRequest));
+                        session.id(),
+                        number.value(),
+                        number.answeredUpTo(),
+                        mayQueue,
+                        lockRequest));
     }
 
     private CompletableFuture<ObjectNode> awaitAndSettle(Response firstResponse) {

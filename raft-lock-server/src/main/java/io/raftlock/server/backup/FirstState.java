@@ -18,7 +18,8 @@ import java.util.OptionalLong;
  *
  * <p>The state is built from a <em>copy</em> of the lost cluster's state: a backup, or the disk of
  * a surviving node. New tokens must exceed all that the lost cluster issued, including those issued
- * after the copy was made, so their starting point (the <em>base</em>) is derived from the wall clock.
+ * after the copy was made, so their starting point (the <em>base</em>) is derived from the wall
+ * clock.
  */
 public final class FirstState {
     private static final long YEAR_2020_SECONDS = 1_577_836_800;

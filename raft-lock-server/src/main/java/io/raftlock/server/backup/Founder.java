@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Creates (<em>founds</em>) a new cluster in a stopped node's data directory, to replace a lost cluster. The node is the only voter; the
- * other configured members are added when they start with empty data directories. The node cannot
- * start while this object is open.
+ * Creates (<em>founds</em>) a new cluster in a stopped node's data directory, to replace a lost
+ * cluster. The node is the only voter; the other configured members are added when they start with
+ * empty data directories. The node cannot start while this object is open.
  */
 public final class Founder implements AutoCloseable {
     private final ServerConfig config;
@@ -115,10 +115,11 @@ public final class Founder implements AutoCloseable {
     }
 
     /**
-     * Prepares a temporary embedded node to issue higher tokens than any cluster has issued so far. A new
-     * node gets the token base of a restored cluster, without a restore grace period. An existing
-     * node keeps its state, and its log skips ahead to an index that yields such tokens. Does
-     * nothing if the cluster has other members or the data is damaged; startup reports the damage.
+     * Prepares a temporary embedded node to issue higher tokens than any cluster has issued so far.
+     * A new node gets the token base of a restored cluster, without a restore grace period. An
+     * existing node keeps its state, and its log skips ahead to an index that yields such tokens.
+     * Does nothing if the cluster has other members or the data is damaged; startup reports the
+     * damage.
      */
     public void raiseTokensToClock() throws NodeStartException {
         if (config.members().size() > 1) {
@@ -126,7 +127,10 @@ public final class Founder implements AutoCloseable {
         }
         if (!hasData()) {
             Optional<Path> unused =
-                    found(Snapshot.EMPTY, FirstState.tokensBefore(Instant.now()), /* graceMillis= */ 0);
+                    found(
+                            Snapshot.EMPTY,
+                            FirstState.tokensBefore(Instant.now()),
+                            /* graceMillis= */ 0);
             return;
         }
         SavedState savedState = read();

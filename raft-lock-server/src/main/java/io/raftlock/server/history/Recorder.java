@@ -62,7 +62,8 @@ final class Recorder implements AutoCloseable {
                             .mapToLong(Checkpoint.Usage::bytes)
                             .sum());
         }
-        try (HoldStore.Cursor lostHolds = store.scan(Space.LOST, scanStart(Space.LOST), /* isBackward= */ false)) {
+        try (HoldStore.Cursor lostHolds =
+                store.scan(Space.LOST, scanStart(Space.LOST), /* isBackward= */ false)) {
             for (; lostHolds.key() != null; lostHolds.advance()) {
                 admission.restore(lostHolds.hold());
             }
@@ -188,7 +189,8 @@ final class Recorder implements AutoCloseable {
     }
 
     private void evict(Space space, LongPredicate shouldEvict) throws IOException {
-        try (HoldStore.Cursor holds = store.scan(space, scanStart(space), /* isBackward= */ false)) {
+        try (HoldStore.Cursor holds =
+                store.scan(space, scanStart(space), /* isBackward= */ false)) {
             HoldKey key = holds.key();
             for (int count = 0;
                     count < MAX_HOLDS_PER_EVICTION

@@ -39,8 +39,8 @@ final class Search {
     private static final int MAX_BYTES_PER_CHAR = 3;
 
     /**
-     * How many stored holds {@link #successorOf} examines. One is not enough, because the holds of a shared lock do not end in the order of their
-     * grants.
+     * How many stored holds {@link #successorOf} examines. One is not enough, because the holds of
+     * a shared lock do not end in the order of their grants.
      */
     private static final int MAX_SUCCESSOR_CANDIDATES = 256;
 
@@ -101,11 +101,13 @@ final class Search {
             if (query.isPrefix()) {
                 for (Space space : Space.values()) {
                     if (!query.isLostOnly() || space == Space.LOST || space == Space.OFTEN_LOST) {
-                        cursors.add(recorder.store().scan(space, upperBound, /* isBackward= */ true));
+                        cursors.add(
+                                recorder.store().scan(space, upperBound, /* isBackward= */ true));
                     }
                 }
             } else {
-                cursors.add(recorder.store().scan(query.name(), upperBound, /* isBackward= */ true));
+                cursors.add(
+                        recorder.store().scan(query.name(), upperBound, /* isBackward= */ true));
             }
             HoldRecord.Id cursor = scan(cursors);
             return new Page(

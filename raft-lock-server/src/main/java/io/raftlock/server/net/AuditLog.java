@@ -49,7 +49,9 @@ final class AuditLog {
                     OneLine.of(caller.name()),
                     caller.address(),
                     OneLine.of(reason),
-                    count < MAX_DENIALS_PER_MINUTE ? "" : "; further refusals in this minute are not logged");
+                    count < MAX_DENIALS_PER_MINUTE
+                            ? ""
+                            : "; further refusals in this minute are not logged");
         }
     }
 

@@ -34,8 +34,8 @@ record Listing(
         ToLongFunction<Claim> waitingSinceMillis,
         LongConsumer readNanosObserver) {
     /**
-     * The maximum number of holders, and of waiters, per lock in the wait graph. With this
-     * limit, one lock fits in a response even if all its strings have the maximum length.
+     * The maximum number of holders, and of waiters, per lock in the wait graph. With this limit,
+     * one lock fits in a response even if all its strings have the maximum length.
      */
     private static final int MAX_PARTIES = 8;
 

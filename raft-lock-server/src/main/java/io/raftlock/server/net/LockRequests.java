@@ -145,8 +145,8 @@ final class LockRequests {
     }
 
     /**
-     * Removes the optional features ("terms") of an acquire that a member or the client is too old to
-     * support.
+     * Removes the optional features ("terms") of an acquire that a member or the client is too old
+     * to support.
      */
     private Command.Numbered withoutUnsupportedOptions(
             ClientConnection from, Command.Numbered command) {

@@ -55,7 +55,9 @@ public final class Failures {
     }
 
     /**
-     * Records a failure without calling the fatal handler, and returns the first one recorded. Call this before passing an error on to the engine, because the engine's own report omits the reason.
+     * Records a failure without calling the fatal handler, and returns the first one recorded. Call
+     * this before passing an error on to the engine, because the engine's own report omits the
+     * reason.
      */
     public Failure note(String what, Throwable cause) {
         Failure newFailure = new Failure(what, cause);

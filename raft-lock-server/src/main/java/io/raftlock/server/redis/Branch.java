@@ -182,9 +182,7 @@ final class Branch {
         }
         if (change == null) {
             boolean hadExpiry = hadTtlBelow(key, Long.MAX_VALUE);
-            return hadExpiry
-                    ? new Ttl(key, 0, unitMillis)
-                    : (Object) (double) PERSISTENT;
+            return hadExpiry ? new Ttl(key, 0, unitMillis) : (Object) (double) PERSISTENT;
         }
         if (change.action() == Action.PROLONG) {
             return new Ttl(key, change.millis(), unitMillis);

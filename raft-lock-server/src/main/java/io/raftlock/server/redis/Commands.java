@@ -371,7 +371,8 @@ final class Commands {
 
     private void setName(String word) {
         // The round trip through toValue only enforces the length limit.
-        clientName = word.isEmpty() ? Reply.NIL : new Reply.Bulk(Words.fromBytes(Words.toValue(word)));
+        clientName =
+                word.isEmpty() ? Reply.NIL : new Reply.Bulk(Words.fromBytes(Words.toValue(word)));
     }
 
     private CompletableFuture<Reply> quit() {

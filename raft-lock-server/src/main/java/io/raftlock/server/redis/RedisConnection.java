@@ -53,7 +53,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                     .formatted(RespDecoder.MAX_COMMAND_BYTES, RespDecoder.MAX_WORDS);
 
     /**
-     * An entry in the reply queue, normally for one command. If {@code command} is null, the slot represents either {@code count} consecutive commands that did not fit in the backlog, or the end of the connection.
+     * An entry in the reply queue, normally for one command. If {@code command} is null, the slot
+     * represents either {@code count} consecutive commands that did not fit in the backlog, or the
+     * end of the connection.
      */
     private static final class Slot {
         final RespDecoder.@Nullable Command command;

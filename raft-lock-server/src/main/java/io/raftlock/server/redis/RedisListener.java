@@ -170,7 +170,8 @@ public final class RedisListener implements AutoCloseable {
 
     /**
      * Waits up to a second for commands in flight to finish and queued acquires to be cancelled,
-     * and then closes the port. Call this before stopping the node's Raft engine, because draining sends requests to the leader.
+     * and then closes the port. Call this before stopping the node's Raft engine, because draining
+     * sends requests to the leader.
      */
     public void drainAndClose() {
         CompletableFuture<Void> drained = new CompletableFuture<>();
@@ -179,7 +180,10 @@ public final class RedisListener implements AutoCloseable {
         close();
     }
 
-    /** Closes the port and all connections, and cancels their queued acquires. Keys are not affected. */
+    /**
+     * Closes the port and all connections, and cancels their queued acquires. Keys are not
+     * affected.
+     */
     @Override
     public void close() {
         if (!loops.isShuttingDown()) {

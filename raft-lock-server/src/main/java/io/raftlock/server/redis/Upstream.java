@@ -80,6 +80,7 @@ final class Upstream implements LeaderSession.Owner {
         long nextAttemptNanos = beganNanos;
         boolean isInFlight;
         boolean mayHaveTakenEffect;
+
         /** Why the call has not succeeded yet, for the error reply if it times out. */
         String problem = "";
 

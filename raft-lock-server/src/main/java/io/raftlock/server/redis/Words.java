@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Parses and converts the <i>words</i> of a command: its name and arguments. A word is a binary Redis string, stored with one character per byte. An invalid word causes a {@link Refusal}.
+ * Parses and converts the <i>words</i> of a command: its name and arguments. A word is a binary
+ * Redis string, stored with one character per byte. An invalid word causes a {@link Refusal}.
  */
 final class Words {
     private static final int MAX_DIGITS = 18;

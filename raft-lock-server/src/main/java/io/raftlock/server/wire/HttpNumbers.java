@@ -12,9 +12,9 @@ import java.util.HexFormat;
  * nodes and versions must derive the same numbers.
  *
  * <p>A number consists of the request id that the caller chose, 30 bits of a hash of the operation,
- * and a low bit that is set only for the request's {@linkplain #spare follow-up command}. Without the hash, a caller
- * who reused an id for another lock would receive the grant of the first lock. The hash also lets
- * any leader recognize an HTTP acquire in the replicated state.
+ * and a low bit that is set only for the request's {@linkplain #spare follow-up command}. Without
+ * the hash, a caller who reused an id for another lock would receive the grant of the first lock.
+ * The hash also lets any leader recognize an HTTP acquire in the replicated state.
  */
 public final class HttpNumbers {
     /**

@@ -42,8 +42,8 @@ public final class SocketWriter {
     }
 
     /**
-     * Returns a writer that bypasses the pipeline and writes directly to the socket. It is for a channel
-     * whose handlers do not transform outgoing bytes.
+     * Returns a writer that bypasses the pipeline and writes directly to the socket. It is for a
+     * channel whose handlers do not transform outgoing bytes.
      */
     public static SocketWriter past(Channel channel) {
         return new SocketWriter(

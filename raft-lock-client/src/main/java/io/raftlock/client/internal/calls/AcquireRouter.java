@@ -124,7 +124,10 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         }
     }
 
-    /** Releases a hold through whichever granted it (its <i>lender</i>): the session or {@link LocalHolds}. */
+    /**
+     * Releases a hold through whichever granted it (its <i>lender</i>): the session or {@link
+     * LocalHolds}.
+     */
     void release(ReleaseCall call) {
         if (call.hold().lender() instanceof ClientSession session) {
             session.release(call);

@@ -14,7 +14,8 @@ import java.util.function.BooleanSupplier;
  * Tracks each thread's nested holds, so that the thread's further acquires can bypass queued lock
  * sets that need a lock it already holds; see {@link ExtraTerm#NESTED_IN}. For use by any thread.
  *
- * <p>A hold is tracked only until it or any enclosing hold ends. Otherwise, a thread that keeps acquiring grants and handing them to other threads could bypass a waiting lock set forever.
+ * <p>A hold is tracked only until it or any enclosing hold ends. Otherwise, a thread that keeps
+ * acquiring grants and handing them to other threads could bypass a waiting lock set forever.
  */
 final class Nesting {
     /**

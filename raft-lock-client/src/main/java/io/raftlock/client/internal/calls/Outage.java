@@ -11,8 +11,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks a period in which no leader serves the client. An outage is <i>declared</i> once it has lasted too long to be an ordinary failover. From then on, acquires whose policy is not to wait are
- * refused or served locally. Owned by the loop.
+ * Tracks a period in which no leader serves the client. An outage is <i>declared</i> once it has
+ * lasted too long to be an ordinary failover. From then on, acquires whose policy is not to wait
+ * are refused or served locally. Owned by the loop.
  */
 final class Outage {
     private final Loop loop;

@@ -208,7 +208,9 @@ public final class Hold {
         metrics.lost(lock, reason);
     }
 
-    /** Returns the owner known to the cluster: for a cached lock, the one that first acquired it. */
+    /**
+     * Returns the owner known to the cluster: for a cached lock, the one that first acquired it.
+     */
     public long owner() {
         return lock.owner();
     }

@@ -170,7 +170,9 @@ public final class Endpoints {
                 && (node.leadsToSeveralNodes || !isConfigured(leader));
     }
 
-    /** Whether the address seems to always lead to one node; see {@link #HANDSHAKES_UNTIL_PINNED}. */
+    /**
+     * Whether the address seems to always lead to one node; see {@link #HANDSHAKES_UNTIL_PINNED}.
+     */
     boolean isPinned(Address address) {
         Node node = find(address);
         return node != null && node.isPinned();
@@ -225,7 +227,9 @@ public final class Endpoints {
     }
 
     /**
-     * Replaces the learned nodes with the cluster's members. A client on another network may be unable to reach the members' own addresses, so these are preferred only if {@code reporter} is one of them. Otherwise the fronts are preferred.
+     * Replaces the learned nodes with the cluster's members. A client on another network may be
+     * unable to reach the members' own addresses, so these are preferred only if {@code reporter}
+     * is one of them. Otherwise the fronts are preferred.
      *
      * @param reporter the address at which the client has reached the reporting node
      */

@@ -18,8 +18,8 @@ public final class IoThreads {
             new IoThreads(count(Runtime.getRuntime().availableProcessors()));
 
     /**
-     * The maximum number of shared threads. It is low because one thread can saturate a cluster. More threads help only an
-     * application that uses several clusters.
+     * The maximum number of shared threads. It is low because one thread can saturate a cluster.
+     * More threads help only an application that uses several clusters.
      */
     private static final int MAX_THREADS = 4;
 

@@ -85,7 +85,8 @@ public final class LeaderLink {
     private @Nullable Attempt currentAttempt;
 
     /**
-     * The address that answered last, or null if it is not a {@linkplain Endpoints#isFront front}: a configured address that may belong to a load balancer.
+     * The address that answered last, or null if it is not a {@linkplain Endpoints#isFront front}:
+     * a configured address that may belong to a load balancer.
      */
     private @Nullable Address balancerAddress;
 

@@ -42,7 +42,10 @@ final class NodeConnection implements Transport.Listener {
      */
     private static final long LATE_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** For a distant node, the silence timeout is raised to this many round trips, but not beyond {@link #LONGEST_SILENCE_NANOS}. */
+    /**
+     * For a distant node, the silence timeout is raised to this many round trips, but not beyond
+     * {@link #LONGEST_SILENCE_NANOS}.
+     */
     private static final int SILENCE_ROUND_TRIPS = 3;
 
     private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -220,7 +223,10 @@ final class NodeConnection implements Transport.Listener {
                         0));
     }
 
-    /** Removes advisory information that the node is too old to understand: that a session is being given up rather than closed normally, and which acquire encloses this one. */
+    /**
+     * Removes advisory information that the node is too old to understand: that a session is being
+     * given up rather than closed normally, and which acquire encloses this one.
+     */
     private Request withoutUnsupportedHints(Request request) {
         if (request instanceof Request.GiveUpSession giveUp && !conversation.understands(request)) {
             Request.CloseSession plainClose = giveUp.close();

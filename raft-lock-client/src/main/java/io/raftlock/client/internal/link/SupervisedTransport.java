@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The connections of one {@linkplain SupervisedLoop.Generation generation} of a client. A generation lasts until an internal failure restarts the client; its connections then stop sending and receiving.
- * Owned by the loop.
+ * The connections of one {@linkplain SupervisedLoop.Generation generation} of a client. A
+ * generation lasts until an internal failure restarts the client; its connections then stop sending
+ * and receiving. Owned by the loop.
  */
 public final class SupervisedTransport implements Transport {
     private final Transport transport;

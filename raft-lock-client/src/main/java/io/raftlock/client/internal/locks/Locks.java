@@ -67,7 +67,8 @@ public final class Locks {
     }
 
     /**
-     * Takes up a {@link DetachedHold}: turns that reservation into a hold of this client's session. Returns empty if the reservation has expired or was already taken up.
+     * Takes up a {@link DetachedHold}: turns that reservation into a hold of this client's session.
+     * Returns empty if the reservation has expired or was already taken up.
      */
     public Optional<LockGrant> takeUp(LockName name, DetachedHold hold, AcquireOptions options) {
         Objects.requireNonNull(options, "options");

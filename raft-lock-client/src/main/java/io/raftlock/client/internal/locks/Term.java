@@ -23,7 +23,10 @@ final class Term implements LossWatcher.Watch {
     private final Executor background;
     private final CallPromise<Boolean> endSignal;
 
-    /** The thread that is running user code, or null if there is none or it has already been interrupted. Writes are guarded by this. */
+    /**
+     * The thread that is running user code, or null if there is none or it has already been
+     * interrupted. Writes are guarded by this.
+     */
     private volatile @Nullable Thread worker;
 
     private volatile boolean hasHoldExpired;

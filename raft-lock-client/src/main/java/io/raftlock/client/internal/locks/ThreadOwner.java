@@ -132,7 +132,8 @@ final class ThreadOwner {
     }
 
     /**
-     * Checks that this thread holds none of the requested locks in another form: as part of a different lock set, or individually when a set is requested.
+     * Checks that this thread holds none of the requested locks in another form: as part of a
+     * different lock set, or individually when a set is requested.
      *
      * @throws LockRefusedException if it holds one
      * @throws LockLostException if it has lost such a hold and the loss has not been reported yet

@@ -70,7 +70,8 @@ public final class AcquireCall extends NumberedRequest {
     /**
      * A timeout that the loop enforces for a caller that does not block.
      *
-     * @param failure creates the exception for a timeout; if null, the call completes without the lock instead
+     * @param failure creates the exception for a timeout; if null, the call completes without the
+     *     lock instead
      */
     public record Timeout(long deadlineNanos, @Nullable Supplier<RuntimeException> failure) {}
 
@@ -200,8 +201,8 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Records that this acquire is ordered after the given async release and all earlier ones. Called before the
-     * acquire gets its request number.
+     * Records that this acquire is ordered after the given async release and all earlier ones.
+     * Called before the acquire gets its request number.
      *
      * @param release the sequence number of the latest async release, or 0 if none is outstanding
      * @param asTry whether the acquire is first sent without queueing, although its caller is

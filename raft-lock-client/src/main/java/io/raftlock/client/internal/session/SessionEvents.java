@@ -55,7 +55,9 @@ public final class SessionEvents {
         isDisconnected = true;
         subscriptions.forEach(
                 subscription ->
-                        subscription.enqueue(listener -> listener.onDisconnected(reason), /* isEssential= */ false));
+                        subscription.enqueue(
+                                listener -> listener.onDisconnected(reason),
+                                /* isEssential= */ false));
     }
 
     /** Whether the listeners were last told that no leader serves the client. */
@@ -66,31 +68,39 @@ public final class SessionEvents {
     void connected() {
         isDisconnected = false;
         subscriptions.forEach(
-                subscription -> subscription.enqueue(SessionListener::onConnected, /* isEssential= */ false));
+                subscription ->
+                        subscription.enqueue(
+                                SessionListener::onConnected, /* isEssential= */ false));
     }
 
     void suspect(Duration remainingLease) {
         subscriptions.forEach(
                 subscription ->
                         subscription.enqueue(
-                                listener -> listener.onSuspect(remainingLease), /* isEssential= */ false));
+                                listener -> listener.onSuspect(remainingLease),
+                                /* isEssential= */ false));
     }
 
     void recovered() {
         subscriptions.forEach(
-                subscription -> subscription.enqueue(SessionListener::onRecovered, /* isEssential= */ false));
+                subscription ->
+                        subscription.enqueue(
+                                SessionListener::onRecovered, /* isEssential= */ false));
     }
 
     void lost(LossReason reason) {
         subscriptions.forEach(
-                subscription -> subscription.enqueue(listener -> listener.onLost(reason), /* isEssential= */ true));
+                subscription ->
+                        subscription.enqueue(
+                                listener -> listener.onLost(reason), /* isEssential= */ true));
     }
 
     void lostBeforeRelease(String lockName, LossReason reason) {
         subscriptions.forEach(
                 subscription ->
                         subscription.enqueue(
-                                listener -> listener.onLostBeforeRelease(lockName, reason), /* isEssential= */ false));
+                                listener -> listener.onLostBeforeRelease(lockName, reason),
+                                /* isEssential= */ false));
     }
 
     private final class Subscription {

@@ -78,7 +78,8 @@ public final class ProgressWatch {
     }
 
     /**
-     * Returns the reason why the leader cannot grant locks, or an empty string if it can or there is no leader.
+     * Returns the reason why the leader cannot grant locks, or an empty string if it can or there
+     * is no leader.
      */
     public String obstacle() {
         return obstacle;

@@ -75,7 +75,10 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Whether the node may have voted, which is assumed if its directory has any Raft data: a log, a vote or a snapshot. */
+    /**
+     * Whether the node may have voted, which is assumed if its directory has any Raft data: a log,
+     * a vote or a snapshot.
+     */
     public static boolean hasVoted(Path root) {
         return RAFT_SUBDIRECTORIES.stream()
                 .anyMatch(subdirectory -> !isMissingOrEmpty(root.resolve(subdirectory)));

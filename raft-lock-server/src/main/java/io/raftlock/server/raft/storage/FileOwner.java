@@ -52,8 +52,8 @@ public final class FileOwner {
     }
 
     /**
-     * Takes ownership of a root-owned file or directory for this user, as {@code chown} does. Links are skipped, as they
-     * can point anywhere.
+     * Takes ownership of a root-owned file or directory for this user, as {@code chown} does. Links
+     * are skipped, as they can point anywhere.
      */
     public void take(Path path) throws IOException {
         if ((uid == 0 && gid == 0)
@@ -79,7 +79,8 @@ public final class FileOwner {
     }
 
     /**
-     * Makes this user the owner of a data directory and of the node's files in it. Other files are left alone.
+     * Makes this user the owner of a data directory and of the node's files in it. Other files are
+     * left alone.
      */
     void chownDataDirectory(Path root) throws IOException {
         if (uid != 0) {

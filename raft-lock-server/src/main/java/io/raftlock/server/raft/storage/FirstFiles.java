@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The initial contents of a new data directory, for a cluster that starts from an existing state, such
- * as a backup. The directory belongs to the cluster's only voter, and has a snapshot at the first
- * index but no log.
+ * The initial contents of a new data directory, for a cluster that starts from an existing state,
+ * such as a backup. The directory belongs to the cluster's only voter, and has a snapshot at the
+ * first index but no log.
  *
  * @param cluster name of the cluster
  * @param voter the node that gets the directory

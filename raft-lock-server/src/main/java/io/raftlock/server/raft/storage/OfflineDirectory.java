@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  *
  * <p>The directory's content is replaced atomically. The new content is staged in a subdirectory;
  * once the subdirectory is renamed to mark it complete, any later {@link #open} finishes an
- * interrupted replacement. Staging next to the data directory would not work, as the data directory can be a mount
- * point.
+ * interrupted replacement. Staging next to the data directory would not work, as the data directory
+ * can be a mount point.
  */
 public final class OfflineDirectory implements AutoCloseable {
     private static final String STAGING_DIRECTORY = "new";

@@ -50,8 +50,8 @@ final class PrivateDirectory {
     }
 
     /**
-     * Lets all users traverse the directory. Under a strict umask, a parent directory created by the root user would
-     * lock the node's user out.
+     * Lets all users traverse the directory. Under a strict umask, a parent directory created by
+     * the root user would lock the node's user out.
      */
     private static void allowTraversal(Path parent) {
         boolean unused = parent.toFile().setExecutable(true, /* ownerOnly= */ false);

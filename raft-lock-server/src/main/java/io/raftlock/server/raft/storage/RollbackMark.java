@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file that keeps a node from starting once the node is known to have lost acknowledged entries. Only
- * the leader that received the acknowledgments can detect the loss. Without this file, the node
- * could restart under a later leader, and the loss would go unnoticed.
+ * A file that keeps a node from starting once the node is known to have lost acknowledged entries.
+ * Only the leader that received the acknowledgments can detect the loss. Without this file, the
+ * node could restart under a later leader, and the loss would go unnoticed.
  */
 public final class RollbackMark {
     private final Path file;

@@ -25,15 +25,16 @@ import java.util.List;
  * end of the file (O_APPEND), and RocksDB writes at its own position, which is never beyond the
  * end. Readers treat zeros as the end of the log; {@link WalCheck} handles torn writes there.
  *
- * <p>The remaining space is tracked by counting the bytes written, rather than by checking the file: asking the kernel for the length of a file causes
- * the next write to update the file's timestamp (multigrain timestamps), and the timestamp must
- * then be written too.
+ * <p>The remaining space is tracked by counting the bytes written, rather than by checking the
+ * file: asking the kernel for the length of a file causes the next write to update the file's
+ * timestamp (multigrain timestamps), and the timestamp must then be written too.
  */
 final class WalRoom implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalRoom.class);
 
     /**
-     * The number of zeros appended at a time. Writing them is extra work for the disk: the larger the chunk, the longer the next fsync takes.
+     * The number of zeros appended at a time. Writing them is extra work for the disk: the larger
+     * the chunk, the longer the next fsync takes.
      */
     private static final int CHUNK_BYTES = 256 * 1024;
 

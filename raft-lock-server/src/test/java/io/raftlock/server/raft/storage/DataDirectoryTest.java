@@ -49,7 +49,14 @@ class DataDirectoryTest {
     void aRefusedSecondOpenInTheSameProcessKeepsTheLock() throws Exception {
         try (DataDirectory data = DataDirectory.open(temp, "c", "n1")) {
             assertRefused(data.log().resolve(".."), "c", "n1", "is in use");
-            Programs.Result other = Programs.attempt(List.of(Programs.ofJdk("java"), "-cp", System.getProperty("java.class.path"), OtherProcess.class.getName(), temp.toString()));
+            Programs.Result other =
+                    Programs.attempt(
+                            List.of(
+                                    Programs.ofJdk("java"),
+                                    "-cp",
+                                    System.getProperty("java.class.path"),
+                                    OtherProcess.class.getName(),
+                                    temp.toString()));
             assertThat(other.output()).contains("is in use by another process");
         }
     }
