@@ -7,8 +7,8 @@ import java.sql.SQLFeatureNotSupportedException;
 
 /**
  * The statements of a {@link TableGuard} for one kind of database. To <em>raise</em> a lock's token
- * is to store a new one unless the stored token is higher. That statement always locks the row
- * until the transaction ends, even if the row is new or unchanged.
+ * is to store a new one unless the stored token is higher. The statement that does this always
+ * locks the row until the transaction ends, even if the row is new or unchanged.
  */
 enum Dialect {
     /**

@@ -18,7 +18,7 @@ public record Recall(long number, long token, long graceEndMillis, boolean isEnf
         return graceEndMillis != 0;
     }
 
-    /** Returns when a forced release ends the hold, unless the hold is cached. */
+    /** Returns the cluster time at which a forced release ends an uncached hold. */
     long deadlineMillis() {
         return graceEndMillis + ProtocolLimits.FORCED_STOP_MILLIS;
     }

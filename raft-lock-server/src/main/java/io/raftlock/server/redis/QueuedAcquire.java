@@ -76,7 +76,8 @@ final class QueuedAcquire {
      * Runs the command. The reply is the token and the remaining time, or nil if the lock was not
      * granted.
      *
-     * @param onAccepted run when the leader has accepted the caller
+     * @param onAccepted called once the leader has answered the first attempt, which shows that it
+     *     accepts the caller's credentials
      */
     CompletableFuture<Reply> run(RedisCaller caller, Runnable onAccepted) {
         Upstream upstream = upstreams.of(caller);

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Handles one connection's Sentinel commands, with which a client discovers and tracks the {@link
- * Master}. These commands need no authentication, since clients have separate credentials for
- * Sentinels.
+ * Master}. These commands need no authentication, because Redis clients do not send their usual
+ * credentials to a Sentinel.
  */
 final class Sentinel {
     private static final String SWITCH_MASTER = "+switch-master";
@@ -25,7 +25,7 @@ final class Sentinel {
     /**
      * The cluster as it is presented to Sentinel clients. Shared by all connections.
      *
-     * @param name the master's name, with one character per byte
+     * @param name the master's name as UTF-8 bytes, each stored in one {@code char}
      */
     record Service(String name, int otherNodes, Master master) {}
 

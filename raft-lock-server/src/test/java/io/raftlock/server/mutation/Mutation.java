@@ -197,7 +197,7 @@ public enum Mutation {
     A_LOCK_IS_HANDED_OFF_BEYOND_ITS_LIMIT(
             "client/internal/base/HandOffLimit", "turns < maxTurns", "turns <= maxTurns"),
     A_LOCK_IS_HANDED_OFF_WITHOUT_A_CONFIRMED_LEASE(
-            "client/internal/session/LocalQueues", "cache.isSuspect(now) ||", ""),
+            "client/internal/session/LocalQueues", "cache.isSessionSuspect(now) ||", ""),
 
     /** Several classes keep a take within the lease, and all have to fail. */
     A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE(

@@ -170,7 +170,7 @@ final class LocalQueues {
             return;
         }
         long now = loop.nanoTime();
-        if (cache.isSuspect(now) || !lock.mayHandOffTo(head.spec(), now)) {
+        if (cache.isSessionSuspect(now) || !lock.mayHandOffTo(head.spec(), now)) {
             cache.evict(lock.granted().number());
             return;
         }

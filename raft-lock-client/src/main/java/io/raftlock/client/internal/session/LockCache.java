@@ -93,10 +93,11 @@ public final class LockCache implements CachedLock.Owner {
             return null;
         }
         long now = loop.nanoTime();
-        return isSuspect(now) ? null : lock.take(call.spec(), now);
+        return isSessionSuspect(now) ? null : lock.take(call.spec(), now);
     }
 
-    boolean isSuspect(long now) {
+    /** Whether the session has gone so long without a renewal that it may soon be lost. */
+    boolean isSessionSuspect(long now) {
         return session.suspectInNanos(now) == 0;
     }
 
