@@ -93,7 +93,7 @@ public enum Mutation {
 
     A_READER_OVERTAKES_A_WAITING_WRITER("lock/Lock", "(waiterCount() == 0 ||", "(true ||"),
     AN_UPGRADE_IS_GRANTED_BESIDE_A_READER(
-            "lock/Lock", "holds.permits() - own", "(own > 0 ? 0 : holds.permits())"),
+            "lock/Lock", "holds.permits() - ownPermits", "(ownPermits > 0 ? 0 : holds.permits())"),
     TWO_READERS_WAIT_TO_UPGRADE(
             "lock/Lock", "isUpgrade(claim) ? ErrorCode.UPGRADE_NOT_ALLOWED : null", "null"),
 
