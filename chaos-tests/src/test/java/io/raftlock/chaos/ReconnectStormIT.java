@@ -9,6 +9,7 @@ import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response.NodeStatus;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -18,7 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** All clients lose their leader in one moment, and look for the next one. */
+/**
+ * All clients lose their leader in one moment, and look for the next one. Runs alone: clients that
+ * are starved of CPU for a third of their TTL get TTL checkpoints, which are log entries.
+ */
+@Tag("alone")
 class ReconnectStormIT {
     private static final int CLIENTS = 2_000;
     private static final Duration TTL = Duration.ofSeconds(60);
