@@ -45,6 +45,9 @@ record Redundancy(StatusReport previousReport, StatusReport currentReport) {
         if (members.size() < size) {
             problems.add("%d members were not asked".formatted(size - members.size()));
         }
+        if (problems.isEmpty()) {
+            problems.add("the cluster has only %d members, so add another".formatted(size));
+        }
         return Optional.of(
                 "the loss of one more node would cost the majority: "
                         + problems.stream().collect(Collectors.joining("; ")));

@@ -66,6 +66,13 @@ class RedundancyTest {
     }
 
     @Test
+    void twoHealthyNodesAreTooFew() {
+        StatusReport report = report(up(1, 50), up(2, 50));
+        assertThat(whyUnsafe(report, report, 2).orElseThrow())
+                .endsWith("the majority: the cluster has only 2 members, so add another");
+    }
+
+    @Test
     void withOneOfFiveDownAnotherMayStop() {
         StatusReport four = report(up(1, 50), up(2, 50), down(3), up(4, 50), up(5, 50));
         assertThat(whyUnsafe(four, four, 2)).isEmpty();
