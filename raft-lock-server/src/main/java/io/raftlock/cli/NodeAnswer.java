@@ -33,10 +33,10 @@ sealed interface NodeAnswer {
     String raftAddress();
 
     /**
-     * A node that responded. Each optional component is empty if the node is too old to report it,
-     * or did not report it in time.
+     * A node that responded. Each optional component is empty if the node is too old to report it.
      *
-     * @param members the raft addresses of the members, according to the node's log
+     * @param members the raft addresses of the members, according to the node's log; also empty if
+     *     the node did not report them in time
      * @param membership the node's copy of the replicated membership, with all addresses
      * @param view the node's view of the cluster
      * @param info the node's version and start time
@@ -121,7 +121,7 @@ sealed interface NodeAnswer {
         }
     }
 
-    /** A node that did not respond, or did not respond with a status. */
+    /** A node that left a request unanswered, or did not respond with a status. */
     record Down(Endpoint endpoint, String why) implements NodeAnswer {
         @Override
         public String name() {

@@ -21,7 +21,12 @@ final class StatusProbe implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeCalls calls;
-    private boolean isFirstRoundDone;
+
+    /**
+     * Whether this program's network and TLS code is known to be loaded, because a round has ended
+     * or a node has responded promptly. Also set by the event loop.
+     */
+    private volatile boolean isWarm;
 
     /** Creates a probe that takes ownership of {@code calls}. */
     StatusProbe(NodeCalls calls) {
@@ -52,17 +57,15 @@ final class StatusProbe implements AutoCloseable {
     }
 
     /**
-     * Queries the nodes, retrying once if the very first round times out. On a busy machine,
-     * loading this program's network and TLS code can use up the timeout, which must not be
-     * mistaken for an outage.
+     * Queries the nodes, retrying once if one times out before the probe is warm. On a busy
+     * machine, loading this program's network and TLS code can use up the timeout, which must not
+     * be mistaken for an outage.
      */
     private StatusReport askWithStartupRetry(List<Endpoint> endpoints) {
         StatusReport report = new StatusReport(askAll(endpoints));
         boolean shouldRetry =
-                !isFirstRoundDone
-                        && report.nodeStatuses().isEmpty()
-                        && report.answers().stream().anyMatch(StatusProbe::hasTimedOut);
-        isFirstRoundDone = true;
+                !isWarm && report.answers().stream().anyMatch(StatusProbe::hasTimedOut);
+        isWarm = true;
         return shouldRetry ? new StatusReport(askAll(endpoints)) : report;
     }
 
@@ -99,26 +102,19 @@ final class StatusProbe implements AutoCloseable {
     }
 
     private CompletableFuture<NodeAnswer> ask(Endpoint endpoint) {
-        CompletableFuture<Response> status = send(endpoint, new Request.Status());
+        CompletableFuture<Response> status = askStatus(endpoint);
+        // A stalled disk can block this request, which must not hide the node's other responses.
         CompletableFuture<Optional<Members>> members =
                 askOptional(endpoint, new Request.Members(), Members.class);
         CompletableFuture<Optional<Membership>> membership =
-                askOptional(endpoint, new Request.DescribeMembership(), Membership.class);
+                askDetail(status, endpoint, new Request.DescribeMembership(), Membership.class);
         CompletableFuture<Optional<ClusterView>> view =
-                askOptional(endpoint, new Request.DescribeCluster(), ClusterView.class);
-        // Send the last two requests only after the status has arrived, so that their TLS
-        // handshakes do not make the other requests time out.
+                askDetail(status, endpoint, new Request.DescribeCluster(), ClusterView.class);
         CompletableFuture<Optional<NodeInfo>> info =
-                status.thenCompose(
-                        answer ->
-                                askOptional(endpoint, new Request.DescribeNode(), NodeInfo.class));
+                askDetail(status, endpoint, new Request.DescribeNode(), NodeInfo.class);
         CompletableFuture<Optional<Response.Progress>> progress =
-                status.thenCompose(
-                        answer ->
-                                askOptional(
-                                        endpoint,
-                                        new Request.DescribeProgress(),
-                                        Response.Progress.class));
+                askDetail(
+                        status, endpoint, new Request.DescribeProgress(), Response.Progress.class);
         return CompletableFuture.allOf(status, members, membership, view, info, progress)
                 .<NodeAnswer>thenApply(
                         all ->
@@ -138,18 +134,55 @@ final class StatusProbe implements AutoCloseable {
                                 new NodeAnswer.Down(endpoint, NoAnswerException.reasonOf(failure)));
     }
 
+    private CompletableFuture<Response> askStatus(Endpoint endpoint) {
+        CompletableFuture<Response> status = send(endpoint, new Request.Status());
+        long sentNanos = System.nanoTime();
+        return status.thenApply(
+                response -> {
+                    if (System.nanoTime() - sentNanos < TIMEOUT.toNanos() / 2) {
+                        isWarm = true;
+                    }
+                    return response;
+                });
+    }
+
     /**
-     * Sends a best-effort request. Older nodes may not support it, so a failure yields an empty
-     * result.
+     * Sends a request once {@code status} has arrived, so that their TLS handshakes do not compete.
+     * The result is empty if the node does not support the request. It fails if two attempts get no
+     * response: a slow node must not pass for an old one, whose health is not checked.
      */
+    private <T extends Response> CompletableFuture<Optional<T>> askDetail(
+            CompletableFuture<Response> status,
+            Endpoint endpoint,
+            Request request,
+            Class<T> expected) {
+        return status.thenCompose(
+                unused ->
+                        askIfSupported(endpoint, request, expected)
+                                .exceptionallyCompose(
+                                        failure -> askIfSupported(endpoint, request, expected)));
+    }
+
+    /** Sends a best-effort request: any failure yields an empty result. */
     private <T extends Response> CompletableFuture<Optional<T>> askOptional(
             Endpoint endpoint, Request request, Class<T> expected) {
+        return askIfSupported(endpoint, request, expected)
+                .exceptionally(failure -> Optional.empty());
+    }
+
+    private <T extends Response> CompletableFuture<Optional<T>> askIfSupported(
+            Endpoint endpoint, Request request, Class<T> expected) {
         return send(endpoint, request)
-                .handle(
-                        (answer, failure) ->
-                                expected.isInstance(answer)
-                                        ? Optional.of(expected.cast(answer))
-                                        : Optional.empty());
+                .thenApply(
+                        response ->
+                                Optional.of(response)
+                                        .filter(expected::isInstance)
+                                        .map(expected::cast))
+                .exceptionallyCompose(
+                        failure ->
+                                NoAnswerException.reasonOf(failure).equals(NodeCalls.TOO_OLD)
+                                        ? CompletableFuture.completedFuture(Optional.empty())
+                                        : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<Response> send(Endpoint endpoint, Request request) {

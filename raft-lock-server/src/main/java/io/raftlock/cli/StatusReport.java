@@ -91,10 +91,7 @@ record StatusReport(List<NodeAnswer> answers) {
                                         .or(() -> observedMemberViews().map(ClusterHealth::new)));
     }
 
-    /**
-     * Whether the cluster can grant locks. Empty if the leader's version does not report this, or
-     * the response did not arrive in time.
-     */
+    /** Whether the cluster can grant locks. Empty if the leader's version does not report this. */
     Optional<Boolean> canGrant() {
         if (leader().isEmpty()) {
             return Optional.of(false);
