@@ -73,7 +73,9 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
         if (!isDone()) {
             completeIfNoUserDependents(completer.get(timeout, unit));
         }
-        return super.get(unit.toNanos(timeout) - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
+        return super.get(
+                unit.toNanos(Math.max(0, timeout)) - (System.nanoTime() - start),
+                TimeUnit.NANOSECONDS);
     }
 
     private static void doNothing() {}
