@@ -18,6 +18,9 @@ final class TableShares {
     }
 
     void add(String client, int delta) {
+        if (delta == 0) {
+            return; // An entry for a client without a share would never be removed.
+        }
         total += delta;
         byClient.merge(
                 client, delta, (before, added) -> before + added == 0 ? null : before + added);
