@@ -22,12 +22,11 @@ final class Alarm {
     }
 
     /**
-     * Sets the alarm, unless it is already set to an earlier time. Any thread may call this, but
-     * only one at a time.
+     * Sets the alarm, unless it is already set to an earlier time. Any thread may call this.
      *
      * @param deadlineNanos when to run the task, by {@link System#nanoTime}
      */
-    void set(long deadlineNanos) {
+    synchronized void set(long deadlineNanos) {
         if (!isSet || deadlineNanos - this.deadlineNanos < 0) {
             this.deadlineNanos = deadlineNanos;
             isSet = true;
