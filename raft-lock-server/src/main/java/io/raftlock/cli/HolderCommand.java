@@ -61,6 +61,8 @@ final class HolderCommand implements Callable<Integer> {
             return show(cluster.plaintextClientBuilder());
         } catch (ClusterUnavailableException unavailable) {
             return fail(unavailable, ExitCode.NO_LEADER);
+        } catch (LockRefusedException refused) {
+            return fail(refused, ExitCode.CANNOT_START);
         }
     }
 
