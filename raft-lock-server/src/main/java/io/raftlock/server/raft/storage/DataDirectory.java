@@ -123,7 +123,8 @@ public final class DataDirectory implements AutoCloseable {
                                 DiskFault.explain(
                                         root,
                                         failure,
-                                        "the user that runs the node needs write access to it")),
+                                        "check that its disk works, and that the user that runs the"
+                                                + " node has write access to it")),
                 failure);
     }
 

@@ -28,12 +28,17 @@ final class LockFile {
         }
         FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        if (!tryLock(channel)) {
+        try {
+            if (tryLock(channel)) {
+                CHANNELS_BY_FILE_KEY.put(fileKey(file), channel);
+                return Optional.of(channel);
+            }
+        } catch (IOException failure) {
             channel.close();
-            return Optional.empty();
+            throw failure;
         }
-        CHANNELS_BY_FILE_KEY.put(fileKey(file), channel);
-        return Optional.of(channel);
+        channel.close();
+        return Optional.empty();
     }
 
     private static boolean tryLock(FileChannel channel) throws IOException {
