@@ -71,6 +71,7 @@ class RunbookIT {
         List<Section> sections = Section.of(page);
         assertThat(sections).isNotEmpty();
         run("bin/cluster start");
+        assertThat(run("cat data/node1/pid").strip()).containsOnlyDigits();
 
         for (Section section : sections) {
             run(section.script());
