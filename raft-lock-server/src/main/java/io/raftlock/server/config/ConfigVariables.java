@@ -3,6 +3,7 @@ package io.raftlock.server.config;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -111,13 +112,9 @@ final class ConfigVariables {
     List<String> warnings(Set<String> names) {
         List<String> warnings = new ArrayList<>();
         for (String name : names.stream().sorted().toList()) {
-            // Similar names have the same first word after the prefix, as in RAFT_LOCK_SESSION_.
             List<String> similarNames =
                     KEYS.stream()
-                            .filter(
-                                    key ->
-                                            name.startsWith(
-                                                    nameOf(key.replaceFirst("([.-]).*", "$1"))))
+                            .filter(key -> hasFirstWordOf(name, key) || isTypoOf(name, nameOf(key)))
                             .map(ConfigVariables::nameOf)
                             .toList();
             if (!similarNames.isEmpty()
@@ -130,5 +127,22 @@ final class ConfigVariables {
             }
         }
         return warnings;
+    }
+
+    private static boolean hasFirstWordOf(String variable, String key) {
+        return variable.startsWith(nameOf(key.replaceFirst("([.-]).*", "$1")));
+    }
+
+    /** Whether the names differ in at most two adjacent characters. */
+    private static boolean isTypoOf(String actual, String expected) {
+        int firstDifference = Arrays.mismatch(actual.toCharArray(), expected.toCharArray());
+        int suffixLength =
+                Math.max(0, Math.max(actual.length(), expected.length()) - firstDifference - 2);
+        return Math.abs(actual.length() - expected.length()) <= 2
+                && actual.regionMatches(
+                        actual.length() - suffixLength,
+                        expected,
+                        expected.length() - suffixLength,
+                        suffixLength);
     }
 }

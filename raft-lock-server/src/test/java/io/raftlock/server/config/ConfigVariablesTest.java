@@ -153,6 +153,21 @@ class ConfigVariablesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "ELECTON_TIMEOUT, ELECTION_TIMEOUT",
+        "DTAA_DIR, DATA_DIR",
+        "MEMBER, MEMBERS",
+        "NODEID, NODE_ID"
+    })
+    void aTypoInTheFirstWordGetsAWarning(String typo, String intended) throws IOException {
+        set(typo + "=x");
+        assertThat(with(FILE).misspelt(environment.keySet()))
+                .singleElement()
+                .asString()
+                .endsWith("did you mean RAFT_LOCK_" + intended + "?");
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             textBlock =
