@@ -451,7 +451,13 @@ class KubernetesIT {
     }
 
     private void assertVoters(int count) {
-        List<String> members = shell.run(CLI + "members list").lines().skip(1).toList();
+        // The output includes standard error, which has a warning during an election.
+        List<String> members =
+                shell.run(CLI + "members list")
+                        .lines()
+                        .filter(line -> !line.startsWith("raft-lock: no leader responded"))
+                        .skip(1)
+                        .toList();
         assertThat(members).hasSize(count).allMatch(line -> line.endsWith("VOTER"));
     }
 

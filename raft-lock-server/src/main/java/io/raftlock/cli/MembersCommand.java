@@ -76,9 +76,13 @@ final class MembersCommand {
     int list(@Mixin ConnectionOptions targets, @Mixin Output output) throws InterruptedException {
 
         try (StatusProbe probe = new StatusProbe(targets.calls())) {
-            ReplicatedMembers members = new MemberSearch(probe).find(targets.resolve()).members();
-            MemberList list = new MemberList(members);
+            MemberSearch.Result found = new MemberSearch(probe).find(targets.resolve());
+            MemberList list = new MemberList(found.members());
             output.print(list.json(), list.table());
+            if (found.report().leader().isEmpty()) {
+                output.warn(
+                        "no leader responded, so this list may be out of date: see raft-lock status");
+            }
         }
 
         return ExitCode.OK;

@@ -36,6 +36,7 @@ class MembersCommandTest {
 
     private final List<Request.ChangeMembership> changes = new ArrayList<>();
     private Response answerToChange = new Response.ChangeAccepted(1);
+    private volatile boolean isLeader = true;
     private ScriptedNode leader;
 
     /** Another member, which never answers. */
@@ -65,7 +66,16 @@ class MembersCommandTest {
         }
         return request instanceof Request.Members
                 ? new Response.Members(n1().raft(), List.of(n1().raft()))
-                : new Response.NodeStatus("n1", "LEADER", 2, "n1", 30_000, "d", 1, 2, 3);
+                : new Response.NodeStatus(
+                        "n1",
+                        isLeader ? "LEADER" : "CANDIDATE",
+                        2,
+                        isLeader ? "n1" : "",
+                        30_000,
+                        "d",
+                        1,
+                        2,
+                        3);
     }
 
     private MemberAddresses n1() {
@@ -112,6 +122,17 @@ class MembersCommandTest {
                         "ID RAFT CLIENT STATE",
                         "n1 127.0.0.1:24101 " + leader.address() + " VOTER",
                         "n4 127.0.0.1:24104 " + n4.client() + " JOINING");
+        assertThat(program.err()).isEmpty();
+    }
+
+    @Test
+    void withoutALeaderTheListComesWithAWarning() throws IOException {
+        isLeader = false;
+        members(7, voter(), member(n4, MemberState.VOTER));
+
+        assertThat(run("list")).isZero();
+        assertThat(program.out()).hasLineCount(3);
+        assertThat(program.err()).contains("no leader responded, so this list may be out of date");
     }
 
     @Test
