@@ -29,7 +29,8 @@ import java.util.stream.Collectors;
         description = {
             "Checks whether it is safe to stop the next node.",
             "Exits with 0 if the node has caught up with the leader and the cluster would keep its"
-                    + " majority without one more node, 1 if there is no leader, and 6 otherwise."
+                    + " majority without one more node, 1 if there is no leader, and 6 if"
+                    + " it is not safe yet."
                     + " In a rolling restart, restart a node, wait for its check to pass, then"
                     + " continue with the next."
         },

@@ -75,7 +75,7 @@ final class ConnectionOptions {
                 paramLabel = "HOST:PORT",
                 converter = AddressConverter.class,
                 description =
-                        "Client addresses of the nodes, separated by commas. Default: RAFT_LOCK_ENDPOINTS, or else the file endpoints or node.yaml in /etc/raft-lock.")
+                        "Client addresses of the nodes, separated by commas. Default: RAFT_LOCK_ENDPOINTS, RAFT_LOCK_CONFIG, or else the file endpoints or node.yaml in /etc/raft-lock.")
         private @Nullable List<HostPort> endpoints;
 
         @Option(
