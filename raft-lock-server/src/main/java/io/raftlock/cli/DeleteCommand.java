@@ -68,8 +68,8 @@ final class DeleteCommand extends LeaderCommand {
         String searchPrefix = searchPrefix();
         requireMaxBytes("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
         String secret = cluster.adminSecretIfAny();
-        // Delete a single name directly if possible, without listing it first, so that the cluster
-        // can report a lack of permission.
+        // Delete a single name directly if possible. A listing silently omits the names that the
+        // caller may not inspect, whereas a delete request reports the missing permission.
         long count =
                 name != null && isForced && kind.isAny()
                         ? delete(leader, secret, List.of(new LockName(name)))

@@ -148,8 +148,9 @@ final class FoundingOptions {
     }
 
     /**
-     * Throws a {@link CommandException} if the census, the result of probing the members, shows
-     * that a node is running or, without {@code --ignore-unresponsive}, may be running.
+     * Checks the result of probing the members. Throws a {@link CommandException} if a node is
+     * running. A node that accepts connections without responding counts as running, unless {@code
+     * --ignore-unresponsive} is given.
      */
     void requireNoneRunning(NodeConfig config, Census census) {
         if (!census.running().isEmpty()) {
@@ -261,7 +262,7 @@ final class FoundingOptions {
                 "Node %s can start now, as the first member of a new cluster %s:%n",
                 config.nodeId(), config.cluster());
         out.printf("- its data is in %s%n", config.dataDir());
-        oldDataDir.ifPresent(old -> out.printf("- the previous data is in %s%n", old));
+        oldDataDir.ifPresent(path -> out.printf("- the previous data is in %s%n", path));
         out.printf("- tokens start above %d%n", epochBase);
         out.printf(
                 "- clients can open sessions %s after the start, when the grace period is over%n",
@@ -281,7 +282,8 @@ final class FoundingOptions {
     }
 
     /**
-     * Prints a note if root owns the data, which happens when the node's user cannot be inferred.
+     * Prints a note if root owns the new data. This happens when the command runs as root and
+     * cannot determine which user the node runs as.
      */
     private static void warnIfOwnedByRoot(Path dataDir, PrintWriter out) {
         try {
@@ -290,7 +292,7 @@ final class FoundingOptions {
                         "The data belongs to root. If the node runs as another user, run \"chown -R USER: %s\" first.%n",
                         dataDir.toAbsolutePath());
             }
-        } catch (IOException | UnsupportedOperationException unknown) {
+        } catch (IOException | UnsupportedOperationException ownerLookupFailure) {
             // Skip the note. If the node cannot write to the directory, it reports that itself.
         }
     }

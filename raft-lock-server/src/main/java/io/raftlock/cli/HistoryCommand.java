@@ -86,29 +86,29 @@ final class HistoryCommand extends LeaderCommand {
 
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
-        TimeText times = new TimeText(ZonedDateTime.now(ZoneId.systemDefault()));
-        HistoryQuery query = query(times);
+        TimeText timeText = new TimeText(ZonedDateTime.now(ZoneId.systemDefault()));
+        HistoryQuery query = query(timeText);
         Response.History history = read(leader, query);
         if (output.isJson()) {
             output.printIfJson(HistoryJson.page(history));
         } else {
-            new HistoryText(query, times).lines(history).forEach(output.out()::println);
+            new HistoryText(query, timeText).lines(history).forEach(output.out()::println);
         }
         return ExitCode.OK;
     }
 
-    private HistoryQuery query(TimeText times) {
+    private HistoryQuery query(TimeText timeText) {
         require(name == null || prefix == null, "found NAME and --prefix, expected only one");
         require(
                 limit >= 1 && limit <= MAX_LIMIT,
                 "--limit: found %d, expected 1 to %d".formatted(limit, MAX_LIMIT));
         require(token == null || token > 0, "--token: found " + token + ", expected at least 1");
-        long sinceMillis = since == null ? 0 : times.parse("--since", since);
-        long untilMillis = until == null ? 0 : times.parse("--until", until);
+        long sinceMillis = since == null ? 0 : timeText.parse("--since", since);
+        long untilMillis = until == null ? 0 : timeText.parse("--until", until);
         require(
                 untilMillis == 0 || untilMillis >= sinceMillis,
                 "--until (%s) is before --since (%s): swap them, or give dates"
-                        .formatted(times.format(untilMillis), times.format(sinceMillis)));
+                        .formatted(timeText.format(untilMillis), timeText.format(sinceMillis)));
         String namePrefix = prefix == null ? "" : prefix;
         return new HistoryQuery(
                 name == null
@@ -165,7 +165,10 @@ final class HistoryCommand extends LeaderCommand {
                 firstPage.otherNodes());
     }
 
-    /** Reads one page from the leader, and fills gaps in the leader's history from other nodes. */
+    /**
+     * Reads one page from the leader. If the leader's history has gaps, asks other nodes for the
+     * missing holds and merges their responses into the page.
+     */
     private static Response.History readPage(LeaderCalls leader, Request.ReadHistory request)
             throws InterruptedException {
         Response.History page = leader.ask(request, Response.History.class);

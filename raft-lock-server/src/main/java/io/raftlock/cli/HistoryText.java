@@ -10,7 +10,10 @@ import io.raftlock.server.history.LossLog;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Renders past holds as a table, oldest first, followed by notes on what is missing. */
+/**
+ * Renders past holds as a table, oldest first, followed by notes on the time zone and on holds that
+ * the table may not include.
+ */
 record HistoryText(HistoryQuery query, TimeText times) {
     private static final String ESTIMATE_MARKER = "~";
 

@@ -100,7 +100,8 @@ final class HolderCommand implements Callable<Integer> {
             if (refused.code() != RefusalCode.INCOMPATIBLE) {
                 throw refused;
             }
-            // Older nodes report only the oldest holder.
+            // The node runs an older version that does not support details(). Fall back to
+            // describe(), which reports only the oldest holder.
             client.describe(name)
                     .map(HolderCommand::detailsOf)
                     .ifPresentOrElse(heldLock -> print(heldLock, out), () -> showFree(out));
@@ -134,7 +135,8 @@ final class HolderCommand implements Callable<Integer> {
      */
     private void showUnheld(PrintWriter out) throws InterruptedException {
         try (LeaderCalls leader = cluster.openLeaderCalls()) {
-            // No admin-secret is needed: the client was allowed to inspect this name without it.
+            // Pass an empty admin secret. The preceding request inspected this name without a
+            // secret, so none is needed.
             LockView view = LockView.fetchWithStoredState(leader, "", name);
             if (view.isLatch()) {
                 out.println(

@@ -28,8 +28,8 @@ final class LeaderCalls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderCalls.class);
 
     /**
-     * How long to search for the leader. This allows for an election and, in a membership change,
-     * for the leader to locate the affected node.
+     * How long to search for the leader. This is long enough for an election to complete and,
+     * during a membership change, for the leader to locate the node that the change concerns.
      */
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(15);
 
@@ -39,9 +39,9 @@ final class LeaderCalls implements AutoCloseable {
             NodeCalls.Timeouts.of(ANSWER_TIMEOUT);
 
     /**
-     * The timeouts for the first attempt at a configured node while others remain untried. The
-     * timeout for the node's greeting is short, because a paused node accepts connections but never
-     * responds.
+     * The timeouts for the first attempt to reach a configured node, provided that other configured
+     * nodes remain to be tried. The handshake timeout is short so that the search quickly moves
+     * past a paused node, which accepts connections but never responds.
      */
     private static final NodeCalls.Timeouts FIRST_ATTEMPT_TIMEOUTS =
             new NodeCalls.Timeouts(Duration.ofSeconds(2), ANSWER_TIMEOUT);
@@ -119,18 +119,18 @@ final class LeaderCalls implements AutoCloseable {
 
     /**
      * Sends a best-effort request, without retries, to the node that served the last request.
-     * Returns empty if the expected response does not arrive, for example because the node is too
-     * old.
+     * Returns empty if the expected response does not arrive, for example because the node runs a
+     * version that does not support the request.
      */
-    <T extends Response> Optional<T> askOptional(Request request, Class<T> expected) {
+    <T extends Response> Optional<T> askOptional(Request request, Class<T> expectedType) {
         return Optional.ofNullable(leader)
                 .map(
                         node ->
                                 calls.sendToLeader(node, request, DEFAULT_TIMEOUTS)
                                         .handle((answer, failure) -> answer)
                                         .join())
-                .filter(expected::isInstance)
-                .map(expected::cast);
+                .filter(expectedType::isInstance)
+                .map(expectedType::cast);
     }
 
     /**
@@ -143,14 +143,14 @@ final class LeaderCalls implements AutoCloseable {
                         .map(HostPort::parse)
                         .filter(not(unresponsiveNodes::contains))
                         .toList();
-        List<CompletableFuture<Response>> pending =
+        List<CompletableFuture<Response>> pendingResponses =
                 others.stream()
                         .map(node -> calls.send(node, request, OTHER_NODES_TIMEOUT))
                         .toList();
         List<Response> responses = new ArrayList<>();
         for (int index = 0; index < others.size(); index++) {
             try {
-                responses.add(pending.get(index).join());
+                responses.add(pendingResponses.get(index).join());
             } catch (CompletionException failure) {
                 LOG.debug("{} does not answer", others.get(index), failure);
                 unresponsiveNodes.add(others.get(index));
@@ -182,14 +182,14 @@ final class LeaderCalls implements AutoCloseable {
      *
      * @throws CommandException if no leader responds, or it refuses or returns another type
      */
-    <T extends Response> T ask(Request request, Class<T> expected) throws InterruptedException {
-        return expect(ask(request), expected);
+    <T extends Response> T ask(Request request, Class<T> expectedType) throws InterruptedException {
+        return expect(ask(request), expectedType);
     }
 
     /** Casts the response to the expected type, or throws a {@link CommandException}. */
-    static <T extends Response> T expect(Response answer, Class<T> expected) {
-        if (expected.isInstance(answer)) {
-            return expected.cast(answer);
+    static <T extends Response> T expect(Response answer, Class<T> expectedType) {
+        if (expectedType.isInstance(answer)) {
+            return expectedType.cast(answer);
         }
         throw new CommandException(
                 ExitCode.CANNOT_START,

@@ -46,12 +46,12 @@ final class LeaderSearch {
     /**
      * Creates a search.
      *
-     * @param first the node to try first, or null for the first in the list
+     * @param firstNode the node to try first, or null for the first in the list
      */
-    LeaderSearch(List<HostPort> nodes, @Nullable HostPort first) {
+    LeaderSearch(List<HostPort> nodes, @Nullable HostPort firstNode) {
         this.nodes = nodes;
-        if (first != null) {
-            candidates.add(first);
+        if (firstNode != null) {
+            candidates.add(firstNode);
         }
     }
 
@@ -81,19 +81,19 @@ final class LeaderSearch {
     }
 
     /** Records that the node responded but did not serve the request. */
-    void recordNotServed(HostPort node, String why) {
-        failureReasons.put(node, why);
+    void recordNotServed(HostPort node, String reason) {
+        failureReasons.put(node, reason);
         retryAtNanos.remove(node);
         unlistedLeader = null;
     }
 
-    void recordBusy(HostPort node, String why) {
-        recordNotServed(node, BUSY + " (" + why + ")");
+    void recordBusy(HostPort node, String reason) {
+        recordNotServed(node, BUSY + " (" + reason + ")");
     }
 
     /** Records that the node did not respond to a request sent at {@code sentNanos}. */
-    void recordNoResponse(HostPort node, String why, long sentNanos) {
-        failureReasons.put(node, why);
+    void recordNoResponse(HostPort node, String reason, long sentNanos) {
+        failureReasons.put(node, reason);
         long nowNanos = System.nanoTime();
         retryAtNanos.put(
                 node,
@@ -111,6 +111,10 @@ final class LeaderSearch {
                 : Optional.empty();
     }
 
+    /**
+     * Returns how long to wait before the next attempt. After a redirect to an address that is not
+     * configured, the pause is short, up to {@link #MAX_SHORT_PAUSES} times per search.
+     */
     Duration nextPause() {
         if (unlistedLeader != null && shortPauseCount < MAX_SHORT_PAUSES) {
             shortPauseCount++;
@@ -135,7 +139,7 @@ final class LeaderSearch {
                             + " a load balancer, turn off session affinity: ")
                     .formatted(unlistedLeader);
         }
-        if (failureReasons.values().stream().anyMatch(why -> why.startsWith(BUSY))) {
+        if (failureReasons.values().stream().anyMatch(reason -> reason.startsWith(BUSY))) {
             return "the cluster is busy, so try again later: ";
         }
         return retryAtNanos.keySet().containsAll(failureReasons.keySet())

@@ -26,6 +26,8 @@ final class Listing {
      * A page of items, with the functions that render them.
      *
      * @param cursor the cursor for the next page, or empty on the last page
+     * @param json converts an item to JSON
+     * @param row converts an item to the cells of a table row
      */
     record Page<T>(
             List<T> items,
@@ -39,8 +41,8 @@ final class Listing {
     }
 
     /**
-     * Prints the items, and returns the exit code. JSON has the form of one page of the HTTP API,
-     * with an item on each line.
+     * Prints the items, and returns the exit code. With {@code --json}, the output has the same
+     * structure as a single page returned by the HTTP API, with one item per line.
      *
      * @param noun the plural noun for the items, such as "locks"
      */

@@ -10,6 +10,7 @@ final class LockNameConverter implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
         try {
+            // Arguments.name rejects invalid UTF-8, and the constructor rejects an invalid name.
             LockName unused = new LockName(Arguments.name(text));
             return text;
         } catch (IllegalArgumentException invalid) {

@@ -39,7 +39,9 @@ final class LockText {
                 : client(party.client()) + " (session " + party.session() + ")";
     }
 
-    /** Names the oldest holder, and counts the others. */
+    /**
+     * Returns a description of the oldest holder, followed by the number of other holders, if any.
+     */
     static String holders(LockSummary lock) {
         if (lock.holders().isEmpty()) {
             return "nobody";

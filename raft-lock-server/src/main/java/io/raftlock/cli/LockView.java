@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
  */
 record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<StoredSummary> stored) {
     /**
-     * Like {@link #fetch}, but distinguishes a latch or a resized semaphore from an unused name.
+     * Like {@link #fetch}, but if the lock is free, also fetches the entries stored under its name.
+     * These distinguish a latch or a resized semaphore from an unused name.
      */
     static LockView fetchWithStoredState(LeaderCalls leader, String secret, String lockName)
             throws InterruptedException {
@@ -53,6 +54,7 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<Stored
         return new LockView(lock, clockMillis, extendedJson, matchingEntries);
     }
 
+    /** Fetches the lock's holders and waiters from the leader. */
     static LockView fetch(LeaderCalls leader, String secret, String lockName)
             throws InterruptedException {
         LockName name = new LockName(lockName);

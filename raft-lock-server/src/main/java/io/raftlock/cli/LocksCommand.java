@@ -44,13 +44,13 @@ final class LocksCommand extends LeaderCommand {
                 "locks",
                 table,
                 (cursor, pageSize) ->
-                        page(
+                        fetchPage(
                                 leader,
                                 new Request.ListLocks(secret, checkedPrefix, cursor, pageSize)),
                 output);
     }
 
-    private static Listing.Page<LockSummary> page(LeaderCalls leader, Request request)
+    private static Listing.Page<LockSummary> fetchPage(LeaderCalls leader, Request request)
             throws InterruptedException {
         Response.Locks page = leader.ask(request, Response.Locks.class);
         return new Listing.Page<>(
@@ -61,13 +61,13 @@ final class LocksCommand extends LeaderCommand {
     }
 
     private static List<String> row(LockSummary lock, long clockMillis) {
-        Optional<LockParty> oldest = lock.holders().stream().findFirst();
+        Optional<LockParty> oldestHolder = lock.holders().stream().findFirst();
         return List.of(
                 LockText.name(lock.name()),
                 LockJson.state(lock),
-                oldest.map(holder -> Long.toString(holder.token())).orElse(LockText.NONE),
-                oldest.map(holder -> LockText.age(holder, clockMillis)).orElse(LockText.NONE),
-                oldest.map(holder -> LockText.timeLeft(holder, clockMillis)).orElse(LockText.NONE),
+                oldestHolder.map(holder -> Long.toString(holder.token())).orElse(LockText.NONE),
+                oldestHolder.map(holder -> LockText.age(holder, clockMillis)).orElse(LockText.NONE),
+                oldestHolder.map(holder -> LockText.timeLeft(holder, clockMillis)).orElse(LockText.NONE),
                 Integer.toString(lock.waiterCount()),
                 LockText.holders(lock));
     }

@@ -38,8 +38,8 @@ final class LogLevelWatch {
     private final Logger engineLogger;
 
     // The levels from Logback's own configuration, which apply when log-level is not set.
-    private final @Nullable Level nodeDefault;
-    private final @Nullable Level engineDefault;
+    private final @Nullable Level defaultNodeLevel;
+    private final @Nullable Level defaultEngineLevel;
 
     private Optional<LogLevel> currentLevel = Optional.empty();
     private String lastProblem = "";
@@ -50,18 +50,19 @@ final class LogLevelWatch {
         log = loggers.getLogger(LogLevelWatch.class);
         nodeLogger = loggers.getLogger("io.raftlock");
         engineLogger = loggers.getLogger("com.alipay");
-        nodeDefault = nodeLogger.getLevel();
-        engineDefault = engineLogger.getLevel();
+        defaultNodeLevel = nodeLogger.getLevel();
+        defaultEngineLevel = engineLogger.getLevel();
     }
 
     /** Applies the initial level, and watches the file for changes until the process exits. */
-    static void start(@Nullable Path file, Optional<LogLevel> initial) {
+    static void start(@Nullable Path file, Optional<LogLevel> initialLevel) {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers)) {
             return;
         }
         LogLevelWatch watch = new LogLevelWatch(file, loggers);
-        watch.apply(initial);
-        // A pipe can be read only once.
+        watch.apply(initialLevel);
+        // Poll only a regular file. The configuration may come from a pipe, which can be read only
+        // once.
         if (file != null && Files.isRegularFile(file)) {
             Executors.newSingleThreadScheduledExecutor(LogLevelWatch::newDaemonThread)
                     .scheduleWithFixedDelay(
@@ -96,8 +97,9 @@ final class LogLevelWatch {
     }
 
     /**
-     * Whether the file has the same bytes as on the previous call. Parsing the file every time
-     * would keep the JIT compiler busy for many minutes.
+     * Reads the file, and returns whether it has the same bytes as on the previous call. This check
+     * avoids running the parser on every poll, which would keep the JIT compiler busy compiling the
+     * parser for many minutes.
      */
     private boolean isUnchanged() {
         byte[] previousContent = lastContent;
@@ -116,8 +118,8 @@ final class LogLevelWatch {
             return;
         }
         currentLevel = newLevel;
-        nodeLogger.setLevel(newLevel.map(level -> Level.valueOf(level.name())).orElse(nodeDefault));
-        engineLogger.setLevel(newLevel.map(LogLevelWatch::engineLevel).orElse(engineDefault));
+        nodeLogger.setLevel(newLevel.map(level -> Level.valueOf(level.name())).orElse(defaultNodeLevel));
+        engineLogger.setLevel(newLevel.map(LogLevelWatch::engineLevel).orElse(defaultEngineLevel));
         log.info("the log level is {}", newLevel.map(LogLevel::toString).orElse("the default"));
     }
 

@@ -80,7 +80,8 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        // Scripts read the output, so neither its digits nor its encoding depend on the locale.
+        // Scripts parse the output, so its number format and encoding must not depend on the
+        // locale.
         Locale.setDefault(Locale.ROOT);
         System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8));
         StandardOutput output = StandardOutput.install();
@@ -111,8 +112,8 @@ public final class Main {
     static void setUpForCommand() {
         CommandLog.install();
         Properties properties = System.getProperties();
-        // To generate channel ids, Netty would scan the network interfaces, and warn if it found
-        // none.
+        // Give Netty fixed values for generating channel ids. Otherwise it would scan the network
+        // interfaces, and log a warning if it found none.
         properties.putIfAbsent("io.netty.machineId", "00:00:00:00:00:00");
         properties.putIfAbsent("io.netty.processId", "0");
         properties.putIfAbsent("io.netty.allocator.type", "unpooled");
@@ -185,12 +186,12 @@ public final class Main {
      * Reports a usage error. Avoids the full help where possible, since it would push the error off
      * the screen.
      */
-    private static int reportUsageError(ParameterException invalid, String[] args) {
-        CommandLine command = invalid.getCommandLine();
+    private static int reportUsageError(ParameterException usageError, String[] args) {
+        CommandLine command = usageError.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println("raft-lock: " + printable(invalid.getMessage()));
+        err.println("raft-lock: " + printable(usageError.getMessage()));
         boolean hasSuggested =
-                CommandLine.UnmatchedArgumentException.printSuggestions(invalid, err);
+                CommandLine.UnmatchedArgumentException.printSuggestions(usageError, err);
         if (hasSuggested || command.getSubcommands().isEmpty()) {
             err.printf(
                     "See \"%s --help\" for options and examples.%n",
@@ -216,7 +217,10 @@ public final class Main {
         return ExitCode.FATAL;
     }
 
-    /** Makes a message safe to print. A refusal may contain client-supplied names. */
+    /**
+     * Makes a message safe to print. This is necessary because an error message from the cluster
+     * may contain client-supplied names.
+     */
     private static String printable(@Nullable String message) {
         return String.valueOf(message).lines().map(OneLine::of).collect(Collectors.joining("\n"));
     }

@@ -41,6 +41,8 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
                 return new Result(report, report.membership().replicated().get());
             }
             boolean hasTimedOut = System.nanoTime() - startNanos >= timeout.toNanos();
+            // Fail before the timeout if there is a leader but a node runs an older version,
+            // because waiting longer would not help.
             if (hasTimedOut || !(report.leader().isEmpty() || outdatedNodes(report).isEmpty())) {
                 throw failure(report);
             }

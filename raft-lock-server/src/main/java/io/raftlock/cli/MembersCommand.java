@@ -76,10 +76,10 @@ final class MembersCommand {
     int list(@Mixin ConnectionOptions targets, @Mixin Output output) throws InterruptedException {
 
         try (StatusProbe probe = new StatusProbe(targets.calls())) {
-            MemberSearch.Result found = new MemberSearch(probe).find(targets.resolve());
-            MemberList list = new MemberList(found.members());
+            MemberSearch.Result searchResult = new MemberSearch(probe).find(targets.resolve());
+            MemberList list = new MemberList(searchResult.members());
             output.print(list.json(), list.table());
-            if (found.report().leader().isEmpty()) {
+            if (searchResult.report().leader().isEmpty()) {
                 output.warn(
                         "no leader responded, so this list may be out of date: see raft-lock status");
             }

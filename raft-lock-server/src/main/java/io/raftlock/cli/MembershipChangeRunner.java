@@ -16,15 +16,15 @@ import java.util.Optional;
  */
 record MembershipChangeRunner(StatusProbe probe, ChangeGoal goal, Output output) {
     /**
-     * The time between status queries. It is short enough to feel responsive, but limits the load
-     * on the nodes: a query can make a node summarize its whole state.
+     * The time between status queries. Polling more often would report progress sooner but add
+     * load, because a query can make a node summarize its whole state.
      */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
-     * Starts the change, waits up to {@code wait} for it to complete, and returns the exit code.
+     * Starts the change, waits up to {@code maxWait} for it to complete, and returns the exit code.
      */
-    int run(StatusReport initialReport, String secret, Duration wait) throws InterruptedException {
+    int run(StatusReport initialReport, String secret, Duration maxWait) throws InterruptedException {
         if (goal.wasAlreadyReached(initialReport)) {
             print("unchanged", "nothing to do: " + goal.whyNothingToDo());
             return ExitCode.OK;
@@ -32,7 +32,7 @@ record MembershipChangeRunner(StatusProbe probe, ChangeGoal goal, Output output)
         long startNanos = System.nanoTime();
         long startVersion = begin(initialReport, secret);
         ProgressLines progress = new ProgressLines(output.err());
-        if (wait.isZero()) {
+        if (maxWait.isZero()) {
             String message =
                     "the change has begun"
                             + goal.operatorAction()
@@ -47,14 +47,14 @@ record MembershipChangeRunner(StatusProbe probe, ChangeGoal goal, Output output)
         while (true) {
             StatusReport report = probe.ask(endpoints);
             Optional<ReplicatedMembers> members = report.membership().replicated();
-            if (members.filter(each -> goal.isReached(each, startVersion)).isPresent()) {
+            if (members.filter(currentMembers -> goal.isReached(currentMembers, startVersion)).isPresent()) {
                 report.health()
                         .ifPresent(health -> health.addressMismatches().forEach(progress::showNow));
                 print("done", goal.outcome(members.get()));
                 return ExitCode.OK;
             }
             String progressText = new ChangeProgress(goal, report, leaderAppliedIndex).text();
-            if (System.nanoTime() - startNanos >= wait.toNanos()) {
+            if (System.nanoTime() - startNanos >= maxWait.toNanos()) {
                 progress.showNow(
                         "not done yet, but the cluster continues with the change: " + progressText);
                 output.printIfJson(json("unfinished", progressText));

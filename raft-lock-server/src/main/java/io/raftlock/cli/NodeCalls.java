@@ -102,8 +102,9 @@ final class NodeCalls implements AutoCloseable {
     }
 
     /**
-     * Like {@link #send}, but keeps the connection if the node serves the request: through a load
-     * balancer, a new connection may lead to another node.
+     * Like {@link #send}, but keeps the connection for reuse if the node serves the request. If the
+     * address belongs to a load balancer, a new connection might reach a node other than the
+     * leader.
      */
     CompletableFuture<Response> sendToLeader(HostPort node, Request request, Timeouts timeouts) {
         return send(node, request, timeouts, /* reusesConnection= */ true);
@@ -238,8 +239,8 @@ final class NodeCalls implements AutoCloseable {
                 : failedFuture(TOO_OLD);
     }
 
-    private static CompletableFuture<Response> failedFuture(String why) {
-        return CompletableFuture.failedFuture(new IOException(why.strip()));
+    private static CompletableFuture<Response> failedFuture(String reason) {
+        return CompletableFuture.failedFuture(new IOException(reason.strip()));
     }
 
     /** Returns the failure message for a call that timed out. */

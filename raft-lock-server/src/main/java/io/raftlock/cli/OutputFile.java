@@ -31,7 +31,10 @@ final class OutputFile implements AutoCloseable {
         draft = Files.createTempFile(target.resolveSibling("."), "raft-lock-", draftSuffix);
     }
 
-    /** Writes a draft that only its owner can read, as keys and backups are secret. */
+    /**
+     * Writes the content to a new draft, which {@link #replace} or {@link #create} then publishes
+     * as {@code file}. Only the owner can read the draft, because keys and backups are secret.
+     */
     static OutputFile draft(Path file, String suffix, InputStream content) throws IOException {
         OutputFile outputFile = new OutputFile(file, suffix);
         try (FileChannel out =
@@ -46,6 +49,7 @@ final class OutputFile implements AutoCloseable {
         }
     }
 
+    /** Returns a view of the draft's attributes. */
     PosixFileAttributeView attributes() {
         return Files.getFileAttributeView(
                 draft, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
@@ -57,8 +61,8 @@ final class OutputFile implements AutoCloseable {
      */
     void inheritOwner() throws IOException {
         Path directory = target.resolveSibling(".");
-        // In a directory such as /tmp, anyone could plant a file to become the owner of its
-        // replacement.
+        // Do not inherit the owner in a world-writable directory such as /tmp, where any user could
+        // create the target in advance and so become the owner of the new file.
         boolean isWorldWritable =
                 Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE);
         if (isWorldWritable) {
@@ -92,8 +96,10 @@ final class OutputFile implements AutoCloseable {
     void create() throws IOException {
         try {
             Files.createLink(target, draft);
-        } catch (IOException | UnsupportedOperationException existsOrNoLinks) {
-            // This fallback is not atomic: it checks for the target and then renames.
+        } catch (IOException | UnsupportedOperationException linkFailure) {
+            // Either the target exists, in which case the move fails too, or a hard link cannot be
+            // created here. Unlike linking, the move is not atomic: it checks for the target and
+            // then renames the draft.
             Files.move(draft, target);
         }
         // Sync the directory, so that the new entry survives a crash.
