@@ -141,20 +141,20 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         layoutOf(record.getClass()).write(out, record, count);
     }
 
-    public final <T> List<T> readList(I in, Reader<I, T, E> element) throws E {
+    public final <T> List<T> readList(I in, Reader<I, T, E> elementReader) throws E {
         int size = readSize(in);
         List<T> values = new ArrayList<>(size);
         for (int index = 0; index < size; index++) {
-            values.add(element.read(in));
+            values.add(elementReader.read(in));
         }
         return values;
     }
 
-    public final <T> void writeList(O out, List<? extends T> values, Writer<O, T, E> element)
+    public final <T> void writeList(O out, List<? extends T> values, Writer<O, T, E> elementWriter)
             throws E {
         writeSize(out, values.size());
         for (T value : values) {
-            element.write(out, value);
+            elementWriter.write(out, value);
         }
     }
 

@@ -13,14 +13,13 @@ import java.util.Map;
 
 /**
  * The protocol state of one connection: the agreed version, and the calls that await an answer. It
- * does no I/O, so it also runs on a simulated network. Owned by the connection's thread.
+ * does no I/O, so it also runs on a simulated network. Confined to the connection's thread.
  *
  * @param <C> the caller's state for a pending call
  */
 public final class Conversation<C> {
     /**
-     * The refusal that callers report, instead of sending a request, if the node is too old to
-     * understand it.
+     * The refusal for a request that the node is too old to understand. Callers report this refusal themselves and do not send the request.
      */
     public static final Response TOO_OLD =
             new Response.Refused(
@@ -41,8 +40,7 @@ public final class Conversation<C> {
     }
 
     /**
-     * Returns the agreed version, or the oldest one offered until the node has answered {@link
-     * Request.Hello}.
+     * Returns the agreed protocol version. Until the node has answered {@link Request.Hello}, returns the oldest version that the client offered.
      */
     public int version() {
         return version;

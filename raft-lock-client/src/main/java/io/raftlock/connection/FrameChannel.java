@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 
 /**
  * Exchanges frames with one node over a Netty channel, with or without TLS. All frames sent in one
- * iteration of the event loop are written together. Owned by that loop.
+ * iteration of the event loop are written together. Confined to that event loop.
  */
 public class FrameChannel {
     private static final int INITIAL_BUFFER_BYTES = 4 * 1024;

@@ -55,8 +55,9 @@ final class AcquireCodec {
         return readPlain(in, mode, minHoldMillis, WIRE.readList(in, WireCodec::readName));
     }
 
+    /** Reads the fields of version 1, and combines them with the given options of version 2. */
     private static Request.Acquire readPlain(
-            ByteBuf in, LockMode mode, long minHoldMillis, List<LockName> others) {
+            ByteBuf in, LockMode mode, long minHoldMillis, List<LockName> otherLocks) {
         SessionId session = new SessionId(in.readLong());
         long number = in.readLong();
         long answeredUpTo = in.readLong();
@@ -68,7 +69,7 @@ final class AcquireCodec {
         }
         long maxHoldMillis = in.readLong();
         String metadata = WireCodec.readText(in);
-        AcquireTerms options = AcquireTerms.of(minHoldMillis, others, (flags & UNTIMED_FLAG) != 0);
+        AcquireTerms options = AcquireTerms.of(minHoldMillis, otherLocks, (flags & UNTIMED_FLAG) != 0);
         return new Request.Acquire(
                 session,
                 number,

@@ -6,7 +6,7 @@ import java.util.List;
  * The client addresses of a cluster's members.
  *
  * @param version the membership version, which changes with the membership
- * @param addresses each as {@code host:port}
+ * @param addresses the addresses, each in the form {@code host:port}
  */
 public record ClientAddresses(long version, List<String> addresses) {
     public ClientAddresses {

@@ -1,7 +1,7 @@
 package io.raftlock.protocol;
 
 /**
- * Why a session ended, or why a hold ended that its owner had not released. The codes are part of
+ * Why a session ended, or why a hold ended without being released by its owner. The codes are part of
  * the protocol.
  */
 public enum EndReason {

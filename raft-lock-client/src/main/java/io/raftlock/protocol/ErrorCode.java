@@ -4,7 +4,7 @@ package io.raftlock.protocol;
  * Why a request was refused. A refused request has no effect. The codes are part of the protocol.
  */
 public enum ErrorCode {
-    /** Too many requests are in flight. Nothing was proposed; retry a little later. */
+    /** Too many requests are in flight. The request was not submitted to the Raft log; retry a little later. */
     BUSY(1),
     /** A value in the request is out of bounds. */
     MALFORMED(2),
@@ -53,8 +53,8 @@ public enum ErrorCode {
     private static final ErrorCode[] BY_CODE = new ErrorCode[22];
 
     static {
-        for (ErrorCode each : values()) {
-            BY_CODE[each.code] = each;
+        for (ErrorCode error : values()) {
+            BY_CODE[error.code] = error;
         }
     }
 

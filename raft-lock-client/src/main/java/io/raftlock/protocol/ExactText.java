@@ -47,8 +47,8 @@ public final class ExactText {
     }
 
     private static boolean hasSurrogate(String text) {
-        for (int at = 0; at < text.length(); at++) {
-            if (Character.isSurrogate(text.charAt(at))) {
+        for (int index = 0; index < text.length(); index++) {
+            if (Character.isSurrogate(text.charAt(index))) {
                 return true;
             }
         }

@@ -29,7 +29,7 @@ public record HistoryGap(
         DELETED_LONG(3),
         /** Records of holds that lasted up to a second were deleted. */
         DELETED_SHORT(4),
-        /** Records were deleted for locks that had more than ten holds a minute. */
+        /** Records of busy locks (more than ten holds a minute) were deleted. */
         DELETED_BUSY(5),
         /**
          * Records of lost holds were deleted for locks that were lost more than ten times a minute.
@@ -59,14 +59,14 @@ public record HistoryGap(
      * Returns a gap that covers this gap and {@code other}, with this gap's kind and the given
      * count.
      */
-    public HistoryGap span(HistoryGap other, long total) {
+    public HistoryGap span(HistoryGap other, long totalCount) {
         return new HistoryGap(
                 kind,
                 Math.min(afterPosition, other.afterPosition),
                 Math.max(lastPosition, other.lastPosition),
                 Math.min(fromMillis, other.fromMillis),
                 Math.max(toMillis, other.toMillis),
-                total);
+                totalCount);
     }
 
     boolean contains(HistoryGap other) {

@@ -48,14 +48,15 @@ public final class HistoryPages {
         List<HoldRecord> holds = new ArrayList<>(page.holds());
         holds.removeIf(hold -> hold.outcome() != HoldRecord.Outcome.HELD);
         for (HoldRecord hold : other.holds()) {
-            // A current hold may be the successor of a hold that only the other node recorded.
+            // A query by token also returns the lock's next hold. If only the other node recorded
+            // the hold with that token, the page lacks the next hold, which may still be current.
             if (hold.outcome() == HoldRecord.Outcome.HELD
                     && other.position() >= page.position()
                     && isNewerThanPage(hold, page)) {
                 holds.add(hold);
             }
         }
-        // A query by token also returns the lock's next hold, so a page may exceed the maximum.
+        // The extra hold that a query by token returns may take a page over the maximum.
         int limit = Math.max(maxEndedHolds, page.holds().size());
         endedHolds.values().stream().limit(limit).forEach(holds::add);
         return new Response.History(

@@ -7,7 +7,7 @@ package io.raftlock.protocol;
  * @param name the name of the lock, or the prefix of the names
  * @param sinceMillis selects holds that had not ended by this epoch time
  * @param untilMillis selects holds that had begun by this epoch time
- * @param client the name of a client, its host or its user
+ * @param client selects holds whose client name, host or user name equals this value
  * @param token selects the hold that had this token, and the next hold of the same lock
  * @param isLostOnly selects only holds that were {@linkplain HoldRecord.Outcome#isLoss lost}
  */
@@ -20,8 +20,8 @@ public record HistoryQuery(
         long token,
         boolean isLostOnly) {
 
-    public boolean matchesName(String lock) {
-        return isPrefix ? lock.startsWith(name) : lock.equals(name);
+    public boolean matchesName(String lockName) {
+        return isPrefix ? lockName.startsWith(name) : lockName.equals(name);
     }
 
     /**

@@ -95,9 +95,9 @@ public record HoldRecord(
          * @throws ProtocolException if there is none
          */
         static <T extends Coded> T find(T[] constants, int code) {
-            for (T each : constants) {
-                if (each.code() == code) {
-                    return each;
+            for (T constant : constants) {
+                if (constant.code() == code) {
+                    return constant;
                 }
             }
             throw new ProtocolException("unknown code " + code + " in a history record");
@@ -130,7 +130,7 @@ public record HoldRecord(
         }
     }
 
-    /** Why a hold ended. */
+    /** Why a hold ended, or {@link #HELD} if it has not ended. */
     public enum Outcome implements Coded {
         HELD(0, "still held"),
         RELEASED(1, "released"),
@@ -178,10 +178,10 @@ public record HoldRecord(
         }
     }
 
-    public HoldRecord withTimes(long began, long ended, boolean estimated) {
+    public HoldRecord withTimes(long newBeganMillis, long newEndedMillis, boolean areTimesEstimated) {
         return new HoldRecord(
-                id, name, kind, token, lastToken, session, client, user, metadata, began, ended,
-                estimated, outcome, forcedBy, reason);
+                id, name, kind, token, lastToken, session, client, user, metadata, newBeganMillis, newEndedMillis,
+                areTimesEstimated, outcome, forcedBy, reason);
     }
 
     /** Returns the lowest token that the next holder of the lock can have. */
@@ -189,7 +189,7 @@ public record HoldRecord(
         return Math.max(id.position(), lastToken + 1);
     }
 
-    /** Returns the total length of its strings, in characters. */
+    /** Returns the total length of this record's strings, in characters. */
     public int textLength() {
         return name.value().length()
                 + client.name().length()

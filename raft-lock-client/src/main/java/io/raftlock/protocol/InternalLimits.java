@@ -12,8 +12,7 @@ import java.util.List;
  *     repeats
  * @param deferredTries the maximum number of non-waiting acquires that the leader holds back while
  *     it recalls their locks from the clients that cache them
- * @param expiries the maximum number of session expiries that the leader proposes per tick, and of
- *     hold expiries that it has in flight
+ * @param expiries the maximum number of session expiries that the leader proposes per tick; also the maximum number of hold expiries that the leader has in flight
  * @param cachedLocks the maximum number of locks that one client caches
  */
 public record InternalLimits(
@@ -34,8 +33,8 @@ public record InternalLimits(
     /** Splits request numbers into pages, one for each keep-alive. There is at least one page. */
     public List<List<Long>> pages(List<Long> numbers) {
         List<List<Long>> pages = new ArrayList<>();
-        for (int from = 0; from == 0 || from < numbers.size(); from += waitsPerKeepAlive) {
-            pages.add(numbers.subList(from, Math.min(numbers.size(), from + waitsPerKeepAlive)));
+        for (int start = 0; start == 0 || start < numbers.size(); start += waitsPerKeepAlive) {
+            pages.add(numbers.subList(start, Math.min(numbers.size(), start + waitsPerKeepAlive)));
         }
         return pages;
     }

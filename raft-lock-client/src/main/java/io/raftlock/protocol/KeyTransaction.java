@@ -34,8 +34,8 @@ public record KeyTransaction(
         tests = List.copyOf(tests);
         steps = List.copyOf(steps);
         require(keys.size() <= MAX_KEYS && tests.size() <= MAX_TESTS && steps.size() <= MAX_STEPS);
-        for (int at = 0; at < keys.size(); at++) {
-            require(keys.indexOf(keys.get(at)) == at);
+        for (int index = 0; index < keys.size(); index++) {
+            require(keys.indexOf(keys.get(index)) == index);
         }
         for (Test test : tests) {
             require(test.key() < keys.size());
@@ -86,8 +86,7 @@ public record KeyTransaction(
     }
 
     /**
-     * What a {@link Test} checks. All except {@link #EXISTS} are false for a hold that is not a
-     * key.
+     * What a {@link Test} checks. If the name has a hold that is not a key, every check except {@link #EXISTS} is false.
      */
     public enum Check {
         /** The name is in use in any way. */

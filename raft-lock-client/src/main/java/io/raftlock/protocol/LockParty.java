@@ -4,7 +4,7 @@ package io.raftlock.protocol;
  * A holder or waiter of a lock.
  *
  * @param token the token of the hold; 0 for a waiter
- * @param session the session of the owner; 0 if the lock is reserved, so that nobody holds it
+ * @param session the session of the owner; 0 for a reservation, which is a hold without a session
  * @param client the client that opened the session
  * @param metadata the metadata of the acquire
  * @param permits the permits held or wanted

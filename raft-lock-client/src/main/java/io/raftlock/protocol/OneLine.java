@@ -11,15 +11,15 @@ public final class OneLine {
      */
     public static String of(String text) {
         StringBuilder line = new StringBuilder(text.length());
-        int at = 0;
-        while (at < text.length()) {
-            int codePoint = text.codePointAt(at);
+        int index = 0;
+        while (index < text.length()) {
+            int codePoint = text.codePointAt(index);
             if (isPrintable(codePoint)) {
                 line.appendCodePoint(codePoint);
             } else {
                 line.append("\\u{").append(Integer.toHexString(codePoint)).append('}');
             }
-            at += Character.charCount(codePoint);
+            index += Character.charCount(codePoint);
         }
         return line.toString();
     }

@@ -38,7 +38,7 @@ record OptionalFields(
     private static final OptionalFields NONE =
             new OptionalFields(null, null, null, ExtraTerms.NONE, 0);
 
-    /** Appends a field. Only for connections on which version 2 was agreed. */
+    /** Appends a field. Only for connections on which version 2 or later was agreed. */
     static void write(ByteBuf out, int number, byte[] value) {
         out.writeByte(number);
         out.writeShort(value.length);
@@ -82,8 +82,8 @@ record OptionalFields(
                     WIRE.writeList(
                             out,
                             members.addresses(),
-                            (list, address) ->
-                                    WireCodec.writeText(list, address, MAX_ADDRESS_BYTES));
+                            (buffer, address) ->
+                                    WireCodec.writeText(buffer, address, MAX_ADDRESS_BYTES));
                 });
     }
 
@@ -164,7 +164,7 @@ record OptionalFields(
                         version,
                         WIRE.readList(
                                 membersField,
-                                address -> WireCodec.readText(address, MAX_ADDRESS_BYTES)));
+                                buffer -> WireCodec.readText(buffer, MAX_ADDRESS_BYTES)));
         requireEnd(membersField);
         return members;
     }

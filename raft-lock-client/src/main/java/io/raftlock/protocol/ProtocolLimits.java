@@ -22,7 +22,7 @@ public final class ProtocolLimits {
     /** The maximum length of the metadata of a hold, and of each string that describes a client. */
     public static final int MAX_METADATA_BYTES = 1024;
 
-    /** The maximum number of members, which is more than any cluster needs. */
+    /** The maximum number of members. No cluster is expected to need this many. */
     public static final int MAX_MEMBERS = 9;
 
     /** The maximum length of an address in {@link ClientAddresses}. */
@@ -50,8 +50,7 @@ public final class ProtocolLimits {
     public static final int MAX_LOCKS_IN_SET = 32;
 
     /**
-     * The maximum number of names in one {@link Request.ForceDelete}, so that even the longest fit
-     * into a frame.
+     * The maximum number of names in one {@link Request.ForceDelete}, chosen so that the request fits into a frame even if every name has the maximum length.
      */
     public static final int MAX_NAMES_PER_DELETE = 100;
 
@@ -62,8 +61,7 @@ public final class ProtocolLimits {
     public static final long MAX_HOLD_MILLIS = 3_650L * 24 * 60 * 60 * 1000;
 
     /**
-     * The time allowed for a holder to stop after a forced release, before its successor starts. It
-     * runs from the end of the revocation grace period to the next grant. Part of the log format.
+     * The time allowed for a holder to stop after a forced release, before the next holder starts. This time runs from the end of the revocation grace period to the next grant. Part of the log format.
      */
     public static final long FORCED_STOP_MILLIS = 500;
 

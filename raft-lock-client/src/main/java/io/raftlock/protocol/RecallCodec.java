@@ -90,7 +90,7 @@ final class RecallCodec {
                     keptAlive.clockMillis(),
                     keptAlive.grants(),
                     keptAlive.gone(),
-                    WIRE.readList(in, each -> WIRE.read(each, Response.Recall.class)));
+                    WIRE.readList(in, buffer -> WIRE.read(buffer, Response.Recall.class)));
         }
         if (response instanceof Response.LockHeld lockHeld) {
             return new Response.LockHeld(

@@ -46,7 +46,7 @@ public sealed interface Request {
 
     /**
      * Keeps the session alive, and asks for the state of the acquires that the client believes to
-     * be queued. If a pushed grant is lost, the client thus still learns of it.
+     * be queued. This way, the client learns of a grant even if the message that announced the grant was lost.
      *
      * @param pending the request numbers of those acquires
      */
@@ -341,8 +341,7 @@ public sealed interface Request {
     }
 
     /**
-     * Answers a {@link Response.Recall}: the cached lock is in use, and will be released
-     * afterwards. Since version 2.
+     * Answers a {@link Response.Recall}: the cached lock is in use, and will be released when that use ends. Since version 2.
      */
     record InUse(SessionId session, LockName name) implements Request {}
 
@@ -378,7 +377,7 @@ public sealed interface Request {
     record DescribeCaller(String secret) implements Inspection {}
 
     /**
-     * Revokes a lock after notifying its holders. Requires only {@link Right.Action#FREE}. Since
+     * Revokes a lock after notifying its holders. The caller need not be an administrator: the right {@link Right.Action#FREE} is sufficient. Since
      * version 2.
      *
      * @param token the token of the holds to end, or 0 for all. A retry is safe only with a token
@@ -399,7 +398,7 @@ public sealed interface Request {
      * Asks the leader to transfer leadership. Answered once the successor is the leader. Since
      * version 2.
      *
-     * @param memberId the member id of its successor, or empty for any
+     * @param memberId the successor's member id, or empty to let the leader choose
      */
     record TransferLeadership(String secret, String memberId) implements Administrative {}
 
@@ -488,8 +487,7 @@ public sealed interface Request {
             implements Inspection {}
 
     /**
-     * Deletes the latches, resized permit counts and reservations of these names. Requires only
-     * {@link Right.Action#FREE}. Since version 3.
+     * Deletes the latches, resized permit counts and reservations of these names. The caller need not be an administrator: the right {@link Right.Action#FREE} is sufficient. Since version 3.
      *
      * @param names between 1 and {@link ProtocolLimits#MAX_NAMES_PER_DELETE} names
      * @param reason the reason for the audit log
@@ -551,6 +549,7 @@ public sealed interface Request {
             int most,
             boolean mayFollowerAnswer)
             implements Inspection {
+        /** Returns a copy of this request that a follower may answer. */
         public ReadHistory forFollower() {
             return new ReadHistory(secret, query, cursor, most, true);
         }
@@ -620,6 +619,7 @@ public sealed interface Request {
      * nodes' {@code admin-secret}.
      */
     sealed interface Administrative extends Request {
+        /** Returns the nodes' {@code admin-secret}, or an empty string if the caller has none. */
         String secret();
     }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Opens a session on the connected node, or attaches the connection to an existing session, and
- * tries again until a leader has answered. Owned by the loop.
+ * tries again until a leader has answered. Confined to the client's event loop.
  */
 final class SessionOpener {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -26,7 +26,7 @@ final class SessionOpener {
     private final LeaderLink link;
     private final long ttlMillis;
     private final ClientMetadata metadata;
-    private final Owner owner;
+    private final Owner listener;
     private final Backoff backoff;
 
     /** Receives the outcome of opening or attaching. */
@@ -40,11 +40,11 @@ final class SessionOpener {
         /** The cluster will not open a session for this client. */
         void refused(ClientSession session, Response.Refused refused);
 
-        /** The session has ended, as the cluster reports. */
+        /** The cluster reports that the session has ended, or denies access to it. */
         void expired(ClientSession session, Response.Refused refused);
     }
 
-    SessionOpener(ClientContext context, LeaderLink link, Owner owner) {
+    SessionOpener(ClientContext context, LeaderLink link, Owner listener) {
         Platform platform = context.platform();
         this.loop = context.loop();
         this.link = link;
@@ -52,7 +52,7 @@ final class SessionOpener {
         this.metadata =
                 new ClientMetadata(
                         context.settings().clientName(), platform.host(), platform.pid());
-        this.owner = owner;
+        this.listener = listener;
         backoff = new Backoff(FIRST_RETRY_NANOS, LONGEST_RETRY_NANOS, 2, platform.random());
     }
 
@@ -75,10 +75,10 @@ final class SessionOpener {
             long ttlNanos = TimeUnit.MILLISECONDS.toNanos(opened.ttlMillis());
             backoff.reset();
             session.opened(opened.session(), ttlNanos, sentNanos);
-            owner.opened(session, ttlNanos);
+            listener.opened(session, ttlNanos);
         } else if (response instanceof Response.Refused refused
                 && refused.code() != ErrorCode.BUSY) {
-            owner.refused(session, refused);
+            listener.refused(session, refused);
         } else {
             retryLater(session, response);
         }
@@ -96,11 +96,11 @@ final class SessionOpener {
         }
         if (response instanceof Response.Attached) {
             backoff.reset();
-            owner.attached(session);
+            listener.attached(session);
         } else if (response instanceof Response.Refused refused
                 && (refused.code() == ErrorCode.SESSION_EXPIRED
                         || refused.code() == ErrorCode.DENIED)) {
-            owner.expired(session, refused);
+            listener.expired(session, refused);
         } else {
             retryLater(session, response);
         }

@@ -8,7 +8,7 @@ import io.raftlock.protocol.Response;
 
 /**
  * Applies the grants, losses and recalls (requests to give up a hold) that the leader pushes to a
- * session, or repeats in response to a keep-alive. Owned by the loop.
+ * session, or repeats in response to a keep-alive. Confined to the client's event loop.
  */
 final class SessionUpdates {
     private final ClientSession session;
@@ -77,7 +77,7 @@ final class SessionUpdates {
     }
 
     /**
-     * Handles a wait that the cluster has ended. This push may overtake the {@code Queued}
+     * Handles the refusal of an acquire that was already queued. This push may arrive before the {@code Queued}
      * response.
      */
     private void onWaitRefused(Response.WaitRefused refused) {
@@ -90,6 +90,8 @@ final class SessionUpdates {
     /**
      * Passes a recall to {@link SessionHolds#recalled}, or stores it with the acquire if the grant
      * has not arrived yet.
+     *
+     * @param sinceNanos the start of the revocation grace period
      */
     private void recalled(Response.Recall recall, long sinceNanos) {
         AcquireCall call = acquires.find(recall.number());
