@@ -9,7 +9,7 @@ import java.util.List;
  * request number.
  *
  * <p>Times named {@code clockMillis} and {@code deadlineMillis} are on the cluster clock, which is
- * independent of any wall clock. A deadline of 0 means that there is none.
+ * independent of any wall clock. A deadline of 0 means that there is none. "Since version" refers to the protocol version.
  */
 public sealed interface Response {
 
@@ -52,7 +52,7 @@ public sealed interface Response {
      * A hold: the request number of its acquire, its token and its deadline. A client that caches
      * the lock reacquires it locally, each time with the next of the grant's <em>spare tokens</em>.
      *
-     * @param firstSpare the first spare token. Only in {@link Granted}
+     * @param firstSpare the first spare token; set only if the grant is part of a {@link Granted}
      * @param spareTokens the number of spare tokens; if 0, the client must not cache the lock
      */
     record Grant(long number, long token, long deadlineMillis, long firstSpare, int spareTokens) {
@@ -61,10 +61,10 @@ public sealed interface Response {
         }
     }
 
-    /** The lock is granted. An answer or a push. */
+    /** The lock is granted. Sent as the answer to an acquire, or as a push if the acquire was queued. */
     record Granted(Grant grant, long clockMillis) implements Response {}
 
-    /** The acquire waits. The head of the queue has position 1. */
+    /** The acquire is waiting in the lock's queue. The head of the queue has position 1. */
     record Queued(int position) implements Response {}
 
     /** The acquire is cancelled: it is neither queued nor granted, and never will be. */
@@ -82,7 +82,7 @@ public sealed interface Response {
     record NotLeader(String leaderAddress) implements Response {}
 
     /**
-     * The request may or may not have taken effect; a retry under the same number gets the answer.
+     * The request may or may not have taken effect; a retry with the same request number returns the outcome.
      */
     record Unknown(String message) implements Response {}
 
@@ -315,7 +315,7 @@ public sealed interface Response {
         }
     }
 
-    /** How many names of a {@link Request.ForceDelete} had something to delete. Since version 3. */
+    /** The number of names for which a {@link Request.ForceDelete} deleted a latch, a resized permit count or a reservation. Since version 3. */
     record Deleted(int count) implements Response {}
 
     /**
@@ -339,7 +339,7 @@ public sealed interface Response {
      */
     record MemberView(Member member, boolean isReachable, String configuredClient) {}
 
-    /** The transaction has taken effect. Since version 3. */
+    /** The {@link KeyTransaction} has taken effect. Since version 3. */
     record Transacted(KeyResult result) implements Response {}
 
     /**
@@ -348,7 +348,7 @@ public sealed interface Response {
      * @param version the version of raft-lock, such as 0.3.0
      * @param startedEpochMillis the start time on the node's wall clock; changes only with a
      *     restart
-     * @param format the format of the log, as far as the node has applied it
+     * @param format the log format in effect at the last entry that the node has applied
      * @param newestFormat the newest format that the node can read
      * @param isFormatHeld whether the node knows of a member whose {@code hold-format} setting
      *     keeps the format below the newest
@@ -380,11 +380,11 @@ public sealed interface Response {
     }
 
     /**
-     * A page of a node's history. Since version 4. Internal, not public API.
+     * A page of a node's lock history. Since version 4. Internal, not public API.
      *
      * @param nowMillis the node's current epoch time
      * @param position the position of the last entry that the node has applied
-     * @param gaps the gaps that affect the whole query, not only this page
+     * @param gaps the ranges of the log for which holds are missing, for the whole query rather than only this page
      * @param cursor the cursor for the next page, or {@link HoldRecord.Id#START} after the last
      * @param otherNodes the client addresses of the other members that the node can reach
      */
@@ -416,7 +416,7 @@ public sealed interface Response {
     }
 
     /**
-     * The versions of keys, in the order of the request's names. Since version 4. Internal, not
+     * The versions of Redis keys, in the order of the request's names. Since version 4. Internal, not
      * public API.
      */
     record Versions(List<KeyVersion> versions) implements Response {

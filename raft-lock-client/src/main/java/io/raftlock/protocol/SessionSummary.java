@@ -3,7 +3,7 @@ package io.raftlock.protocol;
 /**
  * A session in a listing.
  *
- * @param user the user who opened it; "anyone" without credentials
+ * @param user the user who opened it; "anyone" if the client presented no credentials
  * @param silentMillis the time since the leader last heard from the session, or {@link #NOT_HEARD}
  * @param holds the number of its granted acquires
  * @param waits the number of its queued acquires

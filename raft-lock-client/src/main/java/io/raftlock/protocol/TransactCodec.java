@@ -11,8 +11,7 @@ import io.raftlock.protocol.KeyTransaction.Step;
 import io.raftlock.protocol.KeyTransaction.Test;
 
 /**
- * Encodes and decodes key transactions and their results, component by component but without
- * reflection.
+ * Encodes and decodes a {@link KeyTransaction} and its result. The record components are written in order, as for other messages, but without reflection, because transactions are on the hot path.
  */
 final class TransactCodec {
     private TransactCodec() {}

@@ -23,10 +23,10 @@ final class Pkcs8 {
 
     private static final byte[] VERSION_0 = HexFormat.of().parseHex("020100");
 
-    /** The identifier 1.2.840.113549.1.1.1, and NULL for its parameters. */
+    /** The DER-encoded OID rsaEncryption (1.2.840.113549.1.1.1), followed by NULL for its parameters. */
     private static final byte[] RSA = HexFormat.of().parseHex("06092a864886f70d0101010500");
 
-    /** The identifier 1.2.840.10045.2.1. */
+    /** The DER-encoded OID id-ecPublicKey (1.2.840.10045.2.1). */
     private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
 
     private Pkcs8() {}
@@ -37,17 +37,17 @@ final class Pkcs8 {
     }
 
     /**
-     * Converts an EC key in SEC1 (RFC 5915). Returns null if it is damaged, or its curve unknown.
+     * Converts an EC key in SEC1 (RFC 5915). Returns null if the key is damaged, or if neither the key nor {@code parameters} specifies a curve.
      *
      * @param parameters the curve, for a key that does not name its own
      */
     static byte @Nullable [] fromSec1(byte[] key, byte @Nullable [] parameters) {
         byte[] curve = parameters;
         try {
-            ByteBuffer fields = ByteBuffer.wrap(content(ByteBuffer.wrap(key)));
+            ByteBuffer fields = ByteBuffer.wrap(readContent(ByteBuffer.wrap(key)));
             while (fields.hasRemaining()) {
                 int tag = Byte.toUnsignedInt(fields.get(fields.position()));
-                byte[] field = content(fields);
+                byte[] field = readContent(fields);
                 if (tag == CURVE_FIELD) {
                     curve = field;
                 }
@@ -65,7 +65,7 @@ final class Pkcs8 {
     }
 
     /** Reads the next DER value, and returns it without its tag and length. */
-    private static byte[] content(ByteBuffer der) {
+    private static byte[] readContent(ByteBuffer der) {
         byte unusedTag = der.get();
         int length = Byte.toUnsignedInt(der.get());
         if (length >= LONG_FORM_FLAG) {

@@ -65,9 +65,9 @@ public final class Reloaded<T> implements Supplier<T> {
     }
 
     /**
-     * Reads a value that also depends on certificates in memory.
+     * Returns an instance whose value depends on in-memory certificates as well as on files.
      *
-     * @param suppliers return those certificates, which are watched for changes like the files
+     * @param suppliers the suppliers of the in-memory certificates, which are checked for changes like the files
      * @param read loads the value, or throws {@link IllegalArgumentException} on invalid contents
      */
     public static <T> Reloaded<T> of(
@@ -91,7 +91,7 @@ public final class Reloaded<T> implements Supplier<T> {
 
     /**
      * Looks for changes in the files, and reloads the value if there are any. Warns only when the
-     * same contents fail twice in a row, because the files are rarely all replaced at once.
+     * same contents fail twice in a row, because a single failure may only mean that some of the files have not been replaced yet.
      * Rejected files are retried on every call, since a certificate may have become valid.
      */
     public synchronized void look() {

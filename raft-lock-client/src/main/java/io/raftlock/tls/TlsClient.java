@@ -48,7 +48,7 @@ public final class TlsClient {
      * Returns the handler for a new connection. It buffers writes until the handshake is complete.
      *
      * @param host the host that the server's certificate must match
-     * @param executor runs the handshake computations, which would delay the event loop
+     * @param executor runs the handshake computations, which would otherwise block the event loop
      * @param timeout the handshake timeout
      */
     public SslHandler handler(

@@ -8,8 +8,7 @@ import java.util.Collection;
 import java.util.stream.Stream;
 
 /**
- * Verifies host names with an underscore, which the JDK rejects whatever the certificate says. Only
- * DNS alternative names count, and a wildcard must be the entire first label, followed by at least
+ * Verifies host names with an underscore, which the JDK rejects whatever the certificate says. The host is matched only against subject alternative names of type DNS, and a wildcard must be the entire first label, followed by at least
  * two more labels.
  */
 final class UnderscoreHosts {

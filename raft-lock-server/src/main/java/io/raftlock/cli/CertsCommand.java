@@ -42,7 +42,7 @@ import java.util.regex.Pattern;
 final class CertsCommand implements Callable<Integer> {
     private static final int MAX_DAYS = 3_650;
 
-    /** The user of the systemd unit. */
+    /** The user that the systemd service runs as. */
     private static final String SERVICE_USER = "raft-lock";
 
     /** How far certificates are backdated, because other machines' clocks may be behind. */
@@ -193,8 +193,7 @@ final class CertsCommand implements Callable<Integer> {
     }
 
     /**
-     * Sets the owner of a key file. A new node key that root would otherwise own goes to the
-     * service user.
+     * Sets the owner of a key file. If a node's key file is new and would be owned by root, the service user becomes its owner instead, so that the node can read the key.
      */
     private static void setKeyOwner(OutputFile file, Path key, boolean isNodeKey)
             throws IOException {

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
 
-    /** Returns the member that should end up as a voter, with its intended addresses, if any. */
+    /** Returns the member that should end up as a voter, with its intended addresses, or empty if the change only removes a member. */
     Optional<MemberAddresses> intendedVoter() {
         if (change instanceof MembershipChange.Add add) {
             return Optional.of(add.member());
@@ -112,7 +112,7 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
         return String.join("; ", parts);
     }
 
-    /** Returns why there is nothing to do. */
+    /** Returns a message that explains why no change is needed, for a goal that was already met. */
     String whyNothingToDo() {
         return replacesDisk()
                 ? "%s is running and is a voter; to give it an empty disk, stop it first"

@@ -68,8 +68,8 @@ final class ClusterOptions {
         try {
             Duration unused = client.ping(PING_TIMEOUT);
         } catch (LockException unanswered) {
-            // The probe throws if TLS is required. If another failure persists, the caller's next
-            // request reports it.
+            // The probe throws if TLS is required. Any other failure is ignored here: if it
+            // persists, the caller's next request reports it.
             try (StatusProbe probe = new StatusProbe(connectionOptions().calls())) {
                 StatusReport unused = probe.ask(connectionOptions().resolve());
             }

@@ -74,8 +74,8 @@ record ClusterSplit(List<List<NodeAnswer.Up>> clusters) {
             return node.status().term() == leader.status().term()
                     || isVoterAccordingTo(node, leader).equals(Optional.of(false));
         }
-        // A member that the leader is still waiting for (AWAITED) has no log at all. If the node
-        // considers itself a voter, its log must come from another cluster.
+        // A member that the leader is still waiting for (AWAITED) has not joined its cluster yet.
+        // If such a node considers itself a voter, its log must come from another cluster.
         return isVoterAccordingTo(node, node).orElse(false)
                 && ReplicatedMembers.newest(List.of(leader))
                         .flatMap(members -> members.stateOf(node.name()))

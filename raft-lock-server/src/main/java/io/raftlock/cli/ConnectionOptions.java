@@ -129,8 +129,7 @@ final class ConnectionOptions {
     }
 
     /**
-     * Reads an environment variable. A blank value counts as unset, so that it can be cleared for a
-     * single command.
+     * Reads an environment variable. A blank value counts as unset, so that a user can clear the variable for a single command.
      */
     private Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
@@ -231,7 +230,7 @@ final class ConnectionOptions {
      * @throws CommandException if neither the configuration nor the environment has the secret
      */
     String adminSecret() {
-        return findSecret().orElseThrow(this::noSecretError);
+        return findAdminSecret().orElseThrow(this::noSecretError);
     }
 
     /**
@@ -239,10 +238,10 @@ final class ConnectionOptions {
      * clusters.
      */
     String adminSecretIfAny(@Nullable UserOptions user) {
-        return isAnonymous(user) ? findSecret().orElse("") : "";
+        return isAnonymous(user) ? findAdminSecret().orElse("") : "";
     }
 
-    private Optional<String> findSecret() {
+    private Optional<String> findAdminSecret() {
         return config().flatMap(configuration -> ConfigLoader.loadAdminSecret(configuration.file()))
                 .map(AdminSecret::value)
                 .or(() -> variable(SECRET_VARIABLE).map(SecretText::strip));
