@@ -50,13 +50,13 @@ enum Dialect {
             WHEN NOT MATCHED THEN INSERT VALUES (shown.lock_name, shown.token)""",
             1);
 
-    private final String create;
-    private final String raise;
+    private final String createTemplate;
+    private final String raiseTemplate;
     private final int acceptedUpdateCount;
 
-    Dialect(String create, String raise, int acceptedUpdateCount) {
-        this.create = create;
-        this.raise = raise;
+    Dialect(String createTemplate, String raiseTemplate, int acceptedUpdateCount) {
+        this.createTemplate = createTemplate;
+        this.raiseTemplate = raiseTemplate;
         this.acceptedUpdateCount = acceptedUpdateCount;
     }
 
@@ -82,14 +82,15 @@ enum Dialect {
 
     /** Returns the statement that creates the table. */
     String create(String table) {
-        return create.formatted(table);
+        return createTemplate.formatted(table);
     }
 
     /**
-     * Returns the statement that raises a token. Its parameters are the name, and the token twice.
+     * Returns the statement that raises a token. Its parameters are the lock name, the token, and
+     * the token again.
      */
     String raise(String table) {
-        return raise.formatted(table);
+        return raiseTemplate.formatted(table);
     }
 
     /**

@@ -30,8 +30,9 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>The number of marks is limited. When there are too many, the least recently used mark is
  * forgotten, and its value becomes the minimum token for every lock that has no mark. A stale token
- * is therefore never accepted. A valid token can be rejected, but only if its lock's mark has been
- * forgotten since the holder last presented a token. That holder must then acquire the lock from
+ * is therefore never accepted. A valid token can be rejected, but only if its lock has no mark,
+ * because the lock is new to this instance or its mark has been forgotten. The token's holder must
+ * then acquire the lock from
  * the cluster again. If its client caches the lock, it must first return the lock to the cluster,
  * by using it once with a {@code cacheFor} of zero.
  *
@@ -58,7 +59,7 @@ public final class HighWaterMarks {
      * Creates an instance with the given limit.
      *
      * @param limit the number of locks to remember, besides those whose tasks are running
-     * @throws IllegalArgumentException if it is not positive
+     * @throws IllegalArgumentException if the limit is not positive
      */
     public HighWaterMarks(int limit) {
         if (limit <= 0) {
@@ -166,7 +167,10 @@ public final class HighWaterMarks {
         /** The number of calls using this mark. Guarded by the {@link HighWaterMarks} monitor. */
         int pinCount;
 
-        /** The mark: lower tokens are stale. Does not change while nobody uses the mark. */
+        /**
+         * The value of the mark, below which tokens are stale. It changes only while the mark is
+         * pinned.
+         */
         private long highest;
 
         Mark(String lockName, long highest) {

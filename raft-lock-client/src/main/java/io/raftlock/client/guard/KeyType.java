@@ -81,7 +81,8 @@ record KeyType(SqlName name, Kind kind, int length) {
         return switch (kind) {
             case NUMERIC -> value instanceof Number ? value : toNumber(value);
             case TEXT -> toText(value);
-            // Longer binary strings commonly hold text, for a case-sensitive comparison.
+            // A binary column that is not the size of a UUID commonly holds text, which is stored
+            // as bytes to make comparisons case-sensitive.
             case BINARY -> length == UUID_BYTES ? toBytes(value) : toText(value);
             case OTHER -> value instanceof UUID ? value.toString() : value;
         };

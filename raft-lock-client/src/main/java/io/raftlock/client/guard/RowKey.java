@@ -19,7 +19,7 @@ record RowKey(List<?> callerValues, List<?> columnValues) {
         return new RowKey(values, values);
     }
 
-    /** Sets consecutive parameters, and returns the index of the next one. */
+    /** Binds the key's values to consecutive parameters, and returns the next parameter's index. */
     int bind(PreparedStatement statement, int firstIndex) throws SQLException {
         int index = firstIndex;
         for (Object value : columnValues) {

@@ -28,7 +28,8 @@ import java.util.Objects;
  * }</pre>
  *
  * <p>Call {@code check} first in the transaction, so that the transaction reads what earlier
- * holders have committed. In MySQL and MariaDB, any read before the check fixes a snapshot that may
+ * holders have committed. In MySQL and MariaDB, any read before the check establishes a snapshot
+ * that may
  * miss their writes. Until the transaction ends, checks of the same lock wait, so no write of an
  * earlier holder can come after that of a later one. The same token is accepted repeatedly, so a
  * holder may run many transactions.
@@ -108,7 +109,8 @@ public final class TableGuard {
      * the transaction ends.
      *
      * @return the token
-     * @throws StaleTokenException if the guard has seen a later holder; roll back
+     * @throws StaleTokenException if the guard has seen a later holder; the caller must roll back
+     *     the transaction
      * @throws IllegalStateException if the connection is in auto-commit mode, where the check would
      *     protect no other statement
      */
@@ -138,7 +140,7 @@ public final class TableGuard {
     private boolean raise(Connection connection, Dialect dialect, Object key, FencingToken token)
             throws SQLException {
         try {
-            return execute(connection, dialect, key, token);
+            return executeRaise(connection, dialect, key, token);
         } catch (SQLIntegrityConstraintViolationException insertedMeanwhile) {
             // H2 throws this if another transaction inserted the row after this one looked for it.
             // A retry finds the row, unless this transaction reads from an older snapshot.
@@ -148,11 +150,11 @@ public final class TableGuard {
                         SERIALIZATION_FAILURE,
                         insertedMeanwhile);
             }
-            return execute(connection, dialect, key, token);
+            return executeRaise(connection, dialect, key, token);
         }
     }
 
-    private boolean execute(Connection connection, Dialect dialect, Object key, FencingToken token)
+    private boolean executeRaise(Connection connection, Dialect dialect, Object key, FencingToken token)
             throws SQLException {
         String statement = dialect.raise(tokenColumn.table().quoted(connection));
         try (PreparedStatement raise = connection.prepareStatement(statement)) {

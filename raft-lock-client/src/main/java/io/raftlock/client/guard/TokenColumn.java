@@ -10,7 +10,8 @@ import java.util.OptionalLong;
 record TokenColumn(SqlName table, KeyColumns keyColumns, SqlName column) {
 
     /**
-     * Returns the highest token that a row has seen, 0 for NULL; empty if there is no such row.
+     * Returns the highest token that a row has seen, or empty if there is no such row. A NULL token
+     * is returned as 0.
      * Locks the row, because a plain read in REPEATABLE READ may return an old value.
      */
     OptionalLong read(Connection connection, RowKey key) throws SQLException {
@@ -22,7 +23,7 @@ record TokenColumn(SqlName table, KeyColumns keyColumns, SqlName column) {
         return select(connection, key, "");
     }
 
-    private OptionalLong select(Connection connection, RowKey key, String locking)
+    private OptionalLong select(Connection connection, RowKey key, String lockingClause)
             throws SQLException {
         String query =
                 "SELECT %s FROM %s WHERE %s%s"
@@ -30,7 +31,7 @@ record TokenColumn(SqlName table, KeyColumns keyColumns, SqlName column) {
                                 column.quoted(connection),
                                 table.quoted(connection),
                                 keyColumns.condition(connection),
-                                locking);
+                                lockingClause);
         try (PreparedStatement select = connection.prepareStatement(query)) {
             key.bind(select, 1);
             try (ResultSet rows = select.executeQuery()) {

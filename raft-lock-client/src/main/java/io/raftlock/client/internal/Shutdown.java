@@ -84,16 +84,17 @@ public final class Shutdown {
     }
 
     /**
-     * Runs a step on the loop that eventually completes {@code wait}. That promise also completes
+     * Runs {@code step} on the loop. The step must eventually complete the promise, which also
+     * completes
      * if the client has an internal failure, since nothing is then left to wait for.
      */
-    private void startWait(CallPromise<Boolean> wait, Runnable step) {
-        loop.submit(wait, cause -> wait.complete(true), step);
+    private void startWait(CallPromise<Boolean> promise, Runnable step) {
+        loop.submit(promise, cause -> promise.complete(true), step);
     }
 
     /**
      * Completes the promise once the condition is true. Stops polling if the caller stops waiting.
-     * Loop thread.
+     * Must be called on the loop.
      */
     private void poll(BooleanSupplier condition, CallPromise<Boolean> promise) {
         if (condition.getAsBoolean()) {
@@ -123,7 +124,7 @@ public final class Shutdown {
         boolean unused = confirmation.giveUp();
     }
 
-    /** Closes the client within two seconds. Does nothing the second time. */
+    /** Closes the client within two seconds. Subsequent calls have no effect. */
     public void close() {
         if (!isClosing.compareAndSet(false, true)) {
             return;

@@ -28,7 +28,7 @@ public final class CallbackThreads implements Executor {
     private static final ClientLog LOG = new ClientLog(CallbackThreads.class);
     private static final long IDLE_SECONDS = 10;
 
-    /** Interval between two checks for blocked runners, while callbacks wait. */
+    /** The interval between checks for blocked runners while callbacks are queued. */
     private static final long CHECK_INTERVAL_MILLIS = 2;
 
     private static final long THREAD_START_RETRY_MILLIS = 100;
@@ -82,7 +82,7 @@ public final class CallbackThreads implements Executor {
         timer.allowCoreThreadTimeOut(true);
     }
 
-    /** Runs the task soon, even if all others block. */
+    /** Runs the task soon, even if all running tasks are blocked. */
     @Override
     public void execute(Runnable task) {
         queue.add(task);
@@ -186,7 +186,8 @@ public final class CallbackThreads implements Executor {
     }
 
     /**
-     * Starts a runner if callbacks are queued and no runner is active. This happens if memory or
+     * Starts a runner if callbacks are queued and no runner is active. That state arises if memory
+     * or
      * threads ran out, or if a callback arrived between a runner's last poll and its exit.
      */
     void resume() {

@@ -50,7 +50,10 @@ public final class Callbacks {
         }
     }
 
-    /** Runs a listener of the session or of an election, ahead of other callbacks. */
+    /**
+     * Runs a session listener or an election observer. It is dispatched at once, and does not queue
+     * behind ordinary callbacks in the client's own pool.
+     */
     public void runEvent(Runnable userCode) {
         dispatch(new GuardedCallback(userCode, eventThreads));
     }

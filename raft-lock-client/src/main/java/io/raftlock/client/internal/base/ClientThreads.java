@@ -33,15 +33,16 @@ public final class ClientThreads {
     }
 
     /**
-     * Creates a daemon thread that is isolated from its creator. Without the privileged action, the
+     * Creates a daemon thread that is isolated from the code that creates it. Without the
+     * privileged action, the
      * thread would retain the protection domains of all classes on the creator's stack.
      */
     @SuppressWarnings({
         "removal", // there is no other way in Java 17
         "ThreadPriorityCheck" // otherwise the thread has the priority of its creator
     })
-    public static Thread isolated(PrivilegedAction<Thread> creator) {
-        Thread thread = AccessController.doPrivileged(creator);
+    public static Thread isolated(PrivilegedAction<Thread> threadFactory) {
+        Thread thread = AccessController.doPrivileged(threadFactory);
         thread.setDaemon(true);
         thread.setPriority(Thread.NORM_PRIORITY);
         thread.setContextClassLoader(ClientThreads.class.getClassLoader());

@@ -70,6 +70,7 @@ public final class Durations {
         return holdMillis("a lifetime", lifetime);
     }
 
+    /** Checks that a {@code cacheFor} duration is from zero to ten years, and returns it. */
     public static Duration requireCacheTime(Duration time) {
         Objects.requireNonNull(time, "time");
         if (time.isNegative() || time.compareTo(MAX_HOLD_TIME) > 0) {

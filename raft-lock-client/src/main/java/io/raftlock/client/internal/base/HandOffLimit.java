@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * How often, and for how long, a client passes a cached lock among its own callers while another
- * client waits for it.
+ * Limits how many times, and for how long, a client passes a cached lock among its own callers
+ * while another client waits for the lock. Each such transfer is a <i>hand-off</i>.
  *
  * @param maxTurns the maximum number of hand-offs, or 0 to disable them, so that all callers wait
  *     in the cluster's queue
@@ -39,7 +39,7 @@ public record HandOffLimit(int maxTurns, Duration maxTime) {
     }
 
     /**
-     * Checks that caching, which hand-offs require, is enabled if hand-offs are.
+     * Checks that hand-offs are not enabled without caching, which they require.
      *
      * @throws IllegalArgumentException if hand-offs are enabled and the cache time is zero
      */

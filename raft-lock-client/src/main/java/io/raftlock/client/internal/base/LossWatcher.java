@@ -21,7 +21,8 @@ public final class LossWatcher {
     static final LossWatcher SHARED = new LossWatcher("raft-lock-watcher");
 
     /**
-     * Runs the urgent checks, which never allocate. They need their own thread because, on a full
+     * The watcher for urgent checks, which never allocate. These checks need their own thread
+     * because, on a full
      * heap, the other checks wait for a garbage collection at each allocation.
      */
     private static final LossWatcher URGENT = new LossWatcher("raft-lock-interrupter");
@@ -125,13 +126,13 @@ public final class LossWatcher {
 
     private void run() {
         while (thread == Thread.currentThread()) {
-            long nanos = PERIOD_NANOS;
+            long delayNanos = PERIOD_NANOS;
             for (Watch watch : watches) {
-                nanos = Math.min(nanos, check(watch));
+                delayNanos = Math.min(delayNanos, check(watch));
             }
             // Clear any interrupt, or parking would return at once.
             boolean unused = Thread.interrupted();
-            LockSupport.parkNanos(this, nanos);
+            LockSupport.parkNanos(this, delayNanos);
         }
     }
 

@@ -26,7 +26,7 @@ public final class OptionValues implements Cloneable {
     /** Further numeric options to send with the acquire. */
     public ExtraTerms extras = ExtraTerms.NONE;
 
-    /** Receives the position in the queue. */
+    /** Receives the acquire's position in the lock's wait queue. */
     public @Nullable IntConsumer onProgress;
 
     /**
@@ -35,7 +35,7 @@ public final class OptionValues implements Cloneable {
      */
     public long owner;
 
-    /** The cache time, or null for the client's default. */
+    /** How long the lock stays cached while unused, or null for the client's default. */
     public @Nullable Duration cacheFor;
 
     /** The hand-off limit, or null for the client's default. */
@@ -57,8 +57,9 @@ public final class OptionValues implements Cloneable {
     public boolean replacesMinHold;
 
     /**
-     * Whether a timeout counts as an outage, so that the acquire throws. This does not apply if
-     * another owner is known to hold the lock.
+     * Whether an acquire that times out throws {@code ClusterUnavailableException}. It does not
+     * throw if the cluster has reported that the lock is held and the client is still connected to
+     * a leader.
      */
     public boolean failsIfUnavailable;
 

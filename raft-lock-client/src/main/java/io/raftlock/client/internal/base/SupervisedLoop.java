@@ -18,8 +18,8 @@ public final class SupervisedLoop implements Loop {
     private static final ClientLog LOG = new ClientLog(SupervisedLoop.class);
 
     /**
-     * The free memory that a restart requires, because a class that fails to initialize on a full
-     * heap stays unusable.
+     * The amount of memory that must be free before a restart is attempted. A restart on a full
+     * heap could make a class fail to initialize, and that class would stay unusable.
      */
     private static final int HEADROOM_BYTES = 256 * 1024;
 
@@ -52,7 +52,7 @@ public final class SupervisedLoop implements Loop {
             return failure != null;
         }
 
-        /** Runs the task, unless this generation has ended. Loop thread. */
+        /** Runs the task, unless this generation has ended. Must be called on the loop. */
         public void run(Runnable task) {
             if (failure == null) {
                 try {
@@ -81,8 +81,8 @@ public final class SupervisedLoop implements Loop {
     }
 
     /**
-     * Reports that the loop's thread has died. Preallocated, and has no stack trace, which would
-     * retain the classes of the code that created the client.
+     * Reports that the loop's thread has died. The instance is preallocated. It has no stack trace,
+     * because a stack trace would retain the classes of the code that created the client.
      */
     private static final class ThreadDied extends Exception {
         private static final long serialVersionUID = 1;

@@ -39,8 +39,10 @@ public interface ClientMetrics {
     /** Records the duration of a hold that has ended. */
     default void heldFor(LockRequest lock, long nanos) {}
 
+    /** Records that a lock was lost while it was held. */
     default void lost(LockRequest lock, LossReason reason) {}
 
+    /** Records whether the client is connected to a leader. */
     default void connected(boolean isConnected) {}
 
     default void close() {}

@@ -17,7 +17,7 @@ import java.util.function.Function;
  *
  * @param cacheFor how long an unused lock stays cached
  * @param handOff the limit on passing a lock directly between callers in this client
- * @param clientName empty if there is none
+ * @param clientName the name that the application gave the client, or empty if it gave none
  * @param metrics creates the metrics, given the client's name
  */
 public record ClientSettings(

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts what the cluster reports to the types of the API. */
+/** Converts the cluster's responses into API types. */
 public final class Descriptions {
     private Descriptions() {}
 
@@ -75,11 +75,11 @@ public final class Descriptions {
     }
 
     /** Returns the token's status, judged by the lock's oldest holder. */
-    public static TokenStatus status(FencingToken token, Optional<LockInfo> holder) {
-        if (holder.isEmpty() || token.compareTo(holder.get().token()) < 0) {
+    public static TokenStatus status(FencingToken token, Optional<LockInfo> oldestHolder) {
+        if (oldestHolder.isEmpty() || token.compareTo(oldestHolder.get().token()) < 0) {
             return TokenStatus.STALE;
         }
-        return token.compareTo(holder.get().lastToken()) <= 0
+        return token.compareTo(oldestHolder.get().lastToken()) <= 0
                 ? TokenStatus.CURRENT
                 : TokenStatus.UNKNOWN;
     }
@@ -94,11 +94,11 @@ public final class Descriptions {
         // The newest of several holders may release first, so for a shared lock even a token above
         // all listed ones is stale, provided that the list is complete.
         boolean isShared = lock.permits() > 1 || lock.holderCount() > 1;
-        boolean hasEnded =
+        boolean isStale =
                 heldTokens.isEmpty()
                         || (isShared && heldTokens.size() == lock.holderCount())
                         || heldTokens.stream().anyMatch(each -> token.compareTo(each) < 0);
-        return hasEnded ? TokenStatus.STALE : TokenStatus.UNKNOWN;
+        return isStale ? TokenStatus.STALE : TokenStatus.UNKNOWN;
     }
 
     public static LossReason lossReason(EndReason reason) {

@@ -94,6 +94,7 @@ public final class Errors {
                                 .formatted(name));
     }
 
+    /** Returns the exception for an action that the cluster's version does not support. */
     public static LockRefusedException tooOld(String action, LockName name) {
         return ApiAccess.get()
                 .refused(
@@ -233,8 +234,8 @@ public final class Errors {
     }
 
     /**
-     * Reports an interrupt where no checked exception may be thrown, and restores the interrupt
-     * flag.
+     * Restores the interrupt flag, and returns an unchecked exception for methods that cannot throw
+     * {@link InterruptedException}.
      */
     public static CancellationException interrupted(InterruptedException cause) {
         Thread.currentThread().interrupt();

@@ -40,7 +40,7 @@ public final class MicrometerMetrics implements ClientMetrics {
     private static final int MAX_QUEUED_UPDATES = 100_000;
 
     private final MeterRegistry registry;
-    private final Function<? super String, String> lockTag;
+    private final Function<? super String, String> lockNameToTag;
     private final Tags tags;
     private final Queue<Meter> meters = new ConcurrentLinkedQueue<>();
     private final Map<String, LockMeters> metersByLockTag = new ConcurrentHashMap<>();
@@ -56,25 +56,25 @@ public final class MicrometerMetrics implements ClientMetrics {
     /**
      * Creates the metrics of one client.
      *
-     * @param lockTag maps a lock name to the value of the {@code lock} tag
+     * @param lockNameToTag maps a lock name to the value of the {@code lock} tag
      */
     private MicrometerMetrics(
-            MeterRegistry registry, Function<? super String, String> lockTag, String client) {
+            MeterRegistry registry, Function<? super String, String> lockNameToTag, String client) {
         this.registry = registry;
-        this.lockTag = lockTag;
+        this.lockNameToTag = lockNameToTag;
         this.tags = Tags.of(CLIENT, client);
     }
 
     /** Registers a client's meters. An exception from the registry propagates to the caller. */
     public static ClientMetrics create(
-            MeterRegistry registry, Function<? super String, String> lockTag, String clientName) {
+            MeterRegistry registry, Function<? super String, String> lockNameToTag, String clientName) {
         // Clients with the same name would share meters, and the first to close would remove them.
         synchronized (MicrometerMetrics.class) {
             String client = clientName;
             for (int number = 2; isClientNameTaken(registry, client); number++) {
                 client = clientName + "-" + number;
             }
-            MicrometerMetrics metrics = new MicrometerMetrics(registry, lockTag, client);
+            MicrometerMetrics metrics = new MicrometerMetrics(registry, lockNameToTag, client);
             metrics.addGauges();
             return metrics;
         }
@@ -106,8 +106,8 @@ public final class MicrometerMetrics implements ClientMetrics {
         private final Timer holds;
         private final Counter cacheHits;
 
-        LockMeters(String lock) {
-            Tags lockTags = tags.and("lock", lock);
+        LockMeters(String tagValue) {
+            Tags lockTags = tags.and("lock", tagValue);
             for (Outcome outcome : Outcome.values()) {
                 acquires.put(
                         outcome,
@@ -207,10 +207,13 @@ public final class MicrometerMetrics implements ClientMetrics {
         backgroundUpdates.run(() -> updateNow(lock, change));
     }
 
-    /** Applies an update. Locks must keep working whatever the application's code throws. */
+    /**
+     * Applies an update. Anything that the application's registry or tag function throws is caught,
+     * because locks must keep working.
+     */
     private void updateNow(LockRequest lock, Consumer<LockMeters> change) {
         try {
-            String tag = lockTag.apply(LockKey.labelOf(lock.name(), lock.terms().others()));
+            String tag = lockNameToTag.apply(LockKey.labelOf(lock.name(), lock.terms().others()));
             LockMeters lockMeters = metersByLockTag.get(tag);
             Optional.ofNullable(lockMeters == null ? addMeters(tag) : lockMeters).ifPresent(change);
         } catch (RuntimeException | Error thrown) {

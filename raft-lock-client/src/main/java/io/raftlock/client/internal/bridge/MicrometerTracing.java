@@ -90,8 +90,8 @@ public final class MicrometerTracing implements ClientTracing {
     }
 
     /**
-     * Runs application code, and returns null if it throws: locks must work whatever a handler
-     * does.
+     * Runs application code and returns its result, or null if it throws. A faulty observation
+     * handler must not prevent locks from working.
      */
     private <T> @Nullable T getSafely(Supplier<@Nullable T> applicationCode) {
         try {

@@ -10,7 +10,8 @@ import java.util.concurrent.TimeoutException;
 /**
  * The future of an acquire, or a stage derived from it. Cancelling or explicitly completing a stage
  * also cancels a pending acquire, because the function that was to use and release the grant will
- * not run, and the lock would leak. Intermediate stages are left alone, because their functions may
+ * not run, and the lock would leak. The stages between the acquire and that stage are not
+ * cancelled, because their functions may
  * be running under the lock.
  *
  * <p>A thread that blocks on the acquire's own future completes that future itself, by running a
@@ -28,7 +29,10 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     /** The acquire's own future if this is a derived stage, and otherwise null. */
     private final @Nullable AcquireFuture<?> rootFuture;
 
-    /** Provides the task that completes this future, once there is one. Never handed out. */
+    /**
+     * Provides the task that completes this future, once that task is set. Never exposed to user
+     * code.
+     */
     private final CompletableFuture<Runnable> completer;
 
     AcquireFuture() {
@@ -120,13 +124,14 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     }
 
     /**
-     * Cancels the acquire if this is a stage that was ended explicitly. Not called for a stage that
-     * completes because its predecessor has.
+     * Cancels the acquire if this is a derived stage that was cancelled or completed explicitly,
+     * and returns the argument. This method is not called when a stage is completed by its
+     * predecessor.
      */
-    private boolean cancelAcquireIf(boolean hasEnded) {
-        if (hasEnded && rootFuture != null) {
+    private boolean cancelAcquireIf(boolean wasEndedExplicitly) {
+        if (wasEndedExplicitly && rootFuture != null) {
             rootFuture.cancel(false);
         }
-        return hasEnded;
+        return wasEndedExplicitly;
     }
 }
