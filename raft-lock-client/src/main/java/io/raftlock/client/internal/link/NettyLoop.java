@@ -18,17 +18,21 @@ public final class NettyLoop implements Loop {
 
     private final IoThreads threads;
     private final IoThread ioThread;
-    private volatile EventLoop thread;
+
+    /** The current event loop of {@link #ioThread}. It is replaced if its thread dies. */
+    private volatile EventLoop eventLoop;
+
     private final AtomicBoolean isShutDown = new AtomicBoolean();
 
+    /** Registers a client with the shared threads, and uses the one that is assigned to it. */
     public NettyLoop(IoThreads threads) {
         this.threads = threads;
         ioThread = threads.join();
-        thread = ioThread.liveLoop();
+        eventLoop = ioThread.liveLoop();
     }
 
     public EventLoop thread() {
-        return thread;
+        return eventLoop;
     }
 
     @Override
@@ -42,7 +46,7 @@ public final class NettyLoop implements Loop {
             throw new RejectedExecutionException("the client is closed");
         }
         try {
-            thread.execute(task);
+            eventLoop.execute(task);
         } catch (RejectedExecutionException rejection) {
             // If the thread has died, the task can be dropped: the client restarts on a new
             // thread, and fails all pending calls.
@@ -64,19 +68,19 @@ public final class NettyLoop implements Loop {
 
     @Override
     public void replaceDeadThread(Runnable onDeath) {
-        if (!isShutDown.get() && ioThread.hasDied(thread)) {
+        if (!isShutDown.get() && ioThread.hasDied(eventLoop)) {
             onDeath.run();
-            thread = ioThread.liveLoop();
+            eventLoop = ioThread.liveLoop();
         }
     }
 
     @Override
     public Timer schedule(Runnable task, long delayNanos) {
-        EventLoop schedulingThread = thread;
+        EventLoop schedulingLoop = eventLoop;
         Future<?> future =
-                schedulingThread.schedule(() -> runLogged(task), delayNanos, TimeUnit.NANOSECONDS);
+                schedulingLoop.schedule(() -> runLogged(task), delayNanos, TimeUnit.NANOSECONDS);
         return () -> {
-            if (schedulingThread == thread) {
+            if (schedulingLoop == eventLoop) {
                 future.cancel(false);
             }
         };
@@ -95,7 +99,7 @@ public final class NettyLoop implements Loop {
 
     @Override
     public boolean inLoop() {
-        return thread.inEventLoop();
+        return eventLoop.inEventLoop();
     }
 
     @Override

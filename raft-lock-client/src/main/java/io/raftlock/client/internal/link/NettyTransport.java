@@ -39,8 +39,8 @@ public final class NettyTransport implements Transport {
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * The limit on concurrent look-ups. If the name service does not answer, each name blocks a
-     * thread.
+     * The maximum number of concurrent host name look-ups. Each look-up blocks a thread until the
+     * name service responds.
      */
     private static final int MAX_LOOKUPS = 32;
 
@@ -104,8 +104,8 @@ public final class NettyTransport implements Transport {
     @Override
     public Connection connect(Address address, Listener listener) {
         if (tls != null) {
-            // Reloads the TLS files in the background, for the next connection, so that a slow disk
-            // delays nobody.
+            // Changed TLS files are reloaded in the background, so that a slow disk cannot block
+            // the loop. This connection may therefore still use the old files.
             Runnable reloadIfChanged = tls::look;
             backgroundExecutor.execute(reloadIfChanged);
         }
@@ -151,10 +151,10 @@ public final class NettyTransport implements Transport {
         public void abort() {
             if (socket == null || socket.eventLoop().inEventLoop()) {
                 close();
-            } else if (socket.unsafe() instanceof AbstractNioChannel.NioUnsafe orphan) {
+            } else if (socket.unsafe() instanceof AbstractNioChannel.NioUnsafe nioUnsafe) {
                 // The socket's event loop has died, so the underlying channel is closed directly.
                 try {
-                    orphan.ch().close();
+                    nioUnsafe.ch().close();
                 } catch (IOException failure) {
                     LOG.debug("could not close the connection to {}", node, failure);
                 }
@@ -166,12 +166,12 @@ public final class NettyTransport implements Transport {
                 fail(new UnknownHostException(node.host()));
             } else if (!isClosed()) {
                 InetAddress address = addresses.get(0);
-                List<InetAddress> others = addresses.subList(1, addresses.size());
+                List<InetAddress> remainingAddresses = addresses.subList(1, addresses.size());
                 resolver.recordAttempt(address);
                 connect(
                         bootstrap.clone().remoteAddress(address, node.port()),
                         this::initSocket,
-                        others.isEmpty() ? this::fail : failure -> connect(others));
+                        remainingAddresses.isEmpty() ? this::fail : failure -> connect(remainingAddresses));
             }
         }
 

@@ -37,8 +37,8 @@ final class NodeConnection implements Transport.Listener {
     private static final long LATE_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * If a timer fires later than this, the silence is blamed on a pause of this process and not on
-     * the node.
+     * If a timer fires more than this long after it was due, the node's silence is attributed to a
+     * pause of this process.
      */
     private static final long LATE_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -81,7 +81,10 @@ final class NodeConnection implements Transport.Listener {
     private boolean isSilenceCheckScheduled;
     private boolean isBroken;
 
-    /** The silence timeout, which is raised above the configured value for a distant node. */
+    /**
+     * The <i>silence timeout</i>: how long the node may send nothing while a request is pending
+     * before the connection fails. It is raised above the configured value for a distant node.
+     */
     private long silenceNanos;
 
     /** The shortest response time so far. */
@@ -98,7 +101,7 @@ final class NodeConnection implements Transport.Listener {
 
     private record Call(LeaderLink.ResponseHandler handler, long sentNanos, boolean isTryAcquire) {}
 
-    /** The owner of the connection. */
+    /** Receives the events of the connection. */
     interface Owner {
         /** The node has accepted this client. */
         void onHandshakeDone(String nodeId);
@@ -136,11 +139,11 @@ final class NodeConnection implements Transport.Listener {
     }
 
     void open(Transport transport, Address address) {
-        expectWithin(CONNECT_NANOS, "no connection");
+        restartHandshakeTimer(CONNECT_NANOS, "no connection");
         connection = transport.connect(address, this);
     }
 
-    private void expectWithin(long nanos, String failureReason) {
+    private void restartHandshakeTimer(long nanos, String failureReason) {
         if (!isLate) {
             timer.cancel();
             timer = loop.schedule(() -> onHandshakeLate(failureReason), nanos);
@@ -155,7 +158,7 @@ final class NodeConnection implements Transport.Listener {
 
     @Override
     public void connected() {
-        expectWithin(HANDSHAKE_NANOS, "connected, but does not answer");
+        restartHandshakeTimer(HANDSHAKE_NANOS, "connected, but does not answer");
         send(hello, this::onHelloResponse);
     }
 
@@ -304,7 +307,10 @@ final class NodeConnection implements Transport.Listener {
         owner.failed(reason);
     }
 
-    /** Whether the other end has closed the connection, as opposed to falling silent. */
+    /**
+     * Whether the connection has failed or was closed by the node. A node that merely stops
+     * responding does not count.
+     */
     boolean isBroken() {
         return isBroken;
     }
@@ -330,7 +336,7 @@ final class NodeConnection implements Transport.Listener {
     }
 
     /** Returns how much longer the node may be silent before this call is overdue. */
-    private long dueInNanos(Call call, long now) {
+    private long nanosUntilOverdue(Call call, long now) {
         long allowedNanos =
                 call.isTryAcquire
                         ? Math.max(silenceNanos, TRY_ACQUIRE_SILENCE_NANOS)
@@ -346,7 +352,7 @@ final class NodeConnection implements Transport.Listener {
         }
         long remainingNanos =
                 conversation.unanswered().stream()
-                        .mapToLong(call -> dueInNanos(call, now))
+                        .mapToLong(call -> nanosUntilOverdue(call, now))
                         .min()
                         .orElseThrow();
         if (remainingNanos > 0) {

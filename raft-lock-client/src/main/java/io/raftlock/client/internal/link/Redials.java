@@ -25,7 +25,10 @@ final class Redials {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** All pauses for one leader add up to about five seconds, the default request timeout. */
+    /**
+     * The factor by which each pause grows. It is chosen so that the pauses for one leader add up
+     * to about five seconds, the default request timeout.
+     */
     private static final double PAUSE_GROWTH = 1.06;
 
     /** A leader that no node has reported for this long gets a new series of redials. */
@@ -106,7 +109,10 @@ final class Redials {
         return currentSeries != null && currentSeries.remainingRedials > 0;
     }
 
-    /** Returns the pause before the next redial. Requires {@link #isDue}. */
+    /**
+     * Counts a redial against the limit, and returns the pause that precedes it. May be called only
+     * if {@link #isDue} is true.
+     */
     long nextPauseNanos() {
         if (currentSeries == null) {
             throw new IllegalStateException("no redial is due");

@@ -62,8 +62,8 @@ public final class SearchLog {
     }
 
     /** Returns the message for a cluster that has not responded within the given time. */
-    public static String noAnswer(Duration elapsedTime, String nodes) {
+    public static String noAnswer(Duration elapsedTime, String nodeFailures) {
         return "the cluster has not answered within %s; tried %s; check that a majority of the nodes is up, that the endpoints and TLS options are right, and that the cluster is not overloaded"
-                .formatted(Durations.seconds(elapsedTime), nodes);
+                .formatted(Durations.seconds(elapsedTime), nodeFailures);
     }
 }

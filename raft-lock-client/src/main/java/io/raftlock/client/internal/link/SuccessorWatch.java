@@ -25,8 +25,8 @@ final class SuccessorWatch {
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * Keeps a node with outdated information from repeatedly drawing the client away from a slow
-     * leader.
+     * The minimum pause between reporting a successor and probing again. It keeps a node with
+     * outdated information from repeatedly drawing the client away from a slow leader.
      */
     private static final long PAUSE_AFTER_SWITCH_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -45,7 +45,7 @@ final class SuccessorWatch {
     private final Consumer<Address> onSuccessor;
     private final Backoff backoff;
 
-    private @Nullable Listener listener;
+    private @Nullable ProbeConnection probe;
     private Loop.Timer lingerTimer = Loop.Timer.NONE;
     private long nextConnectNanos;
 
@@ -72,14 +72,14 @@ final class SuccessorWatch {
         lingerTimer.cancel();
         lingerTimer = loop.schedule(this::stop, LINGER_NANOS);
         long nowNanos = loop.nanoTime();
-        if (listener != null || nowNanos - nextConnectNanos < 0) {
+        if (probe != null || nowNanos - nextConnectNanos < 0) {
             return;
         }
         Address secondNode = endpoints.alternativeTo(leader);
         if (secondNode != null) {
             nextConnectNanos = nowNanos + backoff.nextNanos();
-            listener = new Listener(secondNode, leader, leaderId);
-            listener.connection.open(transport, secondNode);
+            probe = new ProbeConnection(secondNode, leader, leaderId);
+            probe.connection.open(transport, secondNode);
         }
     }
 
@@ -90,9 +90,9 @@ final class SuccessorWatch {
     }
 
     private void disconnect() {
-        if (listener != null) {
-            listener.connection.close();
-            listener = null;
+        if (probe != null) {
+            probe.connection.close();
+            probe = null;
         }
     }
 
@@ -103,7 +103,7 @@ final class SuccessorWatch {
     }
 
     /** The connection to the second node. */
-    private final class Listener implements NodeConnection.Owner {
+    private final class ProbeConnection implements NodeConnection.Owner {
         private final NodeConnection connection = new NodeConnection(loop, settings, this);
         private final Address address;
         private final String leaderId;
@@ -114,9 +114,10 @@ final class SuccessorWatch {
          */
         private @Nullable Address advertisedAddress;
 
-        Listener(Address address, Address leader, String leaderId) {
+        ProbeConnection(Address address, Address leader, String leaderId) {
             this.address = address;
             this.leaderId = leaderId;
+            // A front is a configured address that may belong to a load balancer.
             advertisedAddress = endpoints.isFront(leader) ? null : leader;
         }
 

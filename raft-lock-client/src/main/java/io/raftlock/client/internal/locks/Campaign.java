@@ -77,8 +77,8 @@ final class Campaign implements Candidate, Runnable {
         try {
             long pauseNanos;
             HeldGrant grant = acquire();
-            // Not try-with-resources, which fails if the body and close() both throw the JVM's
-            // shared OutOfMemoryError.
+            // Try-with-resources is avoided here. The body and close() may throw the same
+            // preallocated OutOfMemoryError, and addSuppressed() rejects self-suppression.
             try {
                 pauseNanos = lead(grant);
             } finally {

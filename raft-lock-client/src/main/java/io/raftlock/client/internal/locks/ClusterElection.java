@@ -47,7 +47,7 @@ record ClusterElection(LockName lockName, ClusterLock lock, Queries queries, Ele
     @Override
     public List<LockUser> participants() {
         return queries.details(lockName)
-                .map(lock -> Stream.concat(lock.holders().stream(), lock.waiters().stream()))
+                .map(details -> Stream.concat(details.holders().stream(), details.waiters().stream()))
                 .map(Stream::toList)
                 .orElse(List.of());
     }

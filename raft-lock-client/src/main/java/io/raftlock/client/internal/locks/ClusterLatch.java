@@ -80,6 +80,10 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
         return sendCountDown(0);
     }
 
+    /**
+     * Counts the latch down, and returns the remaining count. An amount of 0 subtracts nothing, and
+     * is used to read the count.
+     */
     private int sendCountDown(int amount) {
         Response response =
                 commands.run(
@@ -104,6 +108,7 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
         }
     }
 
+    /** Waits for the latch to open. Returns false if the session expires first. */
     private boolean awaitInCurrentSession() throws InterruptedException {
         try {
             gate.lockInterruptibly();

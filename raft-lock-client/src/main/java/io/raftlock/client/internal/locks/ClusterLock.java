@@ -312,11 +312,11 @@ final class ClusterLock implements DistributedLock {
     }
 
     /**
-     * Removes the state of a thread that holds nothing, since the thread may outlive the client and
-     * the application.
+     * Removes the thread-local state if this thread holds nothing. The state would otherwise leak,
+     * because a pooled thread may outlive the client and even the application that created it.
      */
-    private void removeIfIdle(ThreadOwner thread) {
-        if (thread.isIdle()) {
+    private void removeIfIdle(ThreadOwner owner) {
+        if (owner.isIdle()) {
             threadOwners.remove();
         }
     }

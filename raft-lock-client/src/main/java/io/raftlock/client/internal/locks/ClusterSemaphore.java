@@ -23,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A handle to a semaphore in the cluster.
  *
+ * @param permits the <i>declared</i> number of permits, which the caller gave when it created this
+ *     handle. A resize overrides it
  * @param lockFactory any lock of the same client, used only to create a lock handle for each
  *     requested number of permits
  */

@@ -86,7 +86,8 @@ sealed interface Role {
                             thrown);
                 }
             }
-            // The backoff grows only while the task keeps ending early on its own.
+            // Reset the backoff if the term was ended or the task ran for a long time. The pause
+            // then grows only for a task that repeatedly returns or fails soon after it starts.
             if (term.isOver() || loop.nanoTime() - startNanos >= LONGEST_PAUSE_NANOS) {
                 backoff.reset();
             }

@@ -20,7 +20,7 @@ import java.util.concurrent.Executor;
 final class Term implements LossWatcher.Watch {
     private final Loop loop;
     private final HeldGrant grant;
-    private final Executor background;
+    private final Executor backgroundExecutor;
     private final CallPromise<Boolean> endSignal;
 
     /**
@@ -34,7 +34,7 @@ final class Term implements LossWatcher.Watch {
     private Term(HeldGrant grant, Platform platform) {
         this.grant = grant;
         this.loop = platform.loop();
-        this.background = platform.background();
+        this.backgroundExecutor = platform.background();
         this.endSignal = CallPromise.forThisThread(platform.loop());
     }
 
@@ -59,8 +59,9 @@ final class Term implements LossWatcher.Watch {
         endSignal.complete(true);
         Thread thread = worker;
         if (thread != null && thread != Thread.currentThread()) {
-            // An interrupt closes the channel that the thread is blocked on, which can be slow.
-            background.execute(this::interruptWorker);
+            // Interrupt in the background, because Thread.interrupt() can be slow: it closes any
+            // I/O channel on which the worker is blocked.
+            backgroundExecutor.execute(this::interruptWorker);
         }
     }
 
@@ -70,9 +71,9 @@ final class Term implements LossWatcher.Watch {
      */
     @Override
     public long check() {
-        long leftNanos = grant.leftNanos();
-        if (leftNanos > 0) {
-            return leftNanos;
+        long remainingNanos = grant.leftNanos();
+        if (remainingNanos > 0) {
+            return remainingNanos;
         }
         hasHoldExpired = true;
         if (worker != null) {
@@ -95,8 +96,8 @@ final class Term implements LossWatcher.Watch {
     }
 
     /**
-     * Runs the task, which is interrupted once if the term ends. The interrupt flag is cleared
-     * afterwards.
+     * Runs the task on the calling thread. If the term ends meanwhile, the thread receives a single
+     * interrupt. The interrupt flag is cleared before this method returns.
      */
     void run(LeaderTask task) throws Exception {
         setWorker(Thread.currentThread());

@@ -59,9 +59,9 @@ final class ThreadOwner {
 
     /** Returns a thread-local that creates each thread's owner, numbered by the counter. */
     static ThreadLocal<ThreadOwner> perThread(AtomicLong counter) {
-        // The number has its own thread-local, so that a thread that holds nothing can keep it
-        // without retaining any object of this library. The thread may outlive the client and the
-        // application.
+        // The owner number has a separate thread-local, so that it survives when an idle thread's
+        // ThreadOwner is removed. A Long keeps no class of this library reachable, which matters
+        // because a pooled thread may outlive the client and the application.
         ThreadLocal<Long> numbers = ThreadLocal.withInitial(counter::incrementAndGet);
         OwedUnlocks owedUnlocks = new OwedUnlocks();
         return ThreadLocal.withInitial(() -> new ThreadOwner(numbers.get(), owedUnlocks));
@@ -104,8 +104,8 @@ final class ThreadOwner {
     }
 
     /**
-     * Marks a loss of the lock as reported. Returns the exception to throw, or null if there is
-     * none.
+     * If this thread has lost the lock, marks the loss as reported and returns the exception to
+     * throw. Returns null if there is no unreported loss, or if closing the client caused it.
      */
     private @Nullable LockLostException takeUnreportedLoss(LockKey lock) {
         ReentrantHold entry = holds.get(lock);

@@ -56,8 +56,8 @@ public final class AcquireCall extends NumberedRequest {
     private boolean isBehindLocalHold;
 
     /**
-     * The exception from {@link #failIfUnavailable}. Set before the call is shared with other
-     * threads.
+     * Creates the exception that was set with {@link #failIfUnavailable}. Set before the call is
+     * shared with other threads.
      */
     private @Nullable Supplier<RuntimeException> unavailableException;
 
@@ -139,7 +139,8 @@ public final class AcquireCall extends NumberedRequest {
         AcquireCall proxy =
                 new AcquireCall(
                         spec.proxy(owner), WaitMode.LIMITED, result, null, roundTrip, openCalls);
-        // The limit on open calls is ignored: each proxy stands for an admitted caller.
+        // The limit on open calls does not apply, because each proxy represents a caller that has
+        // already been admitted.
         boolean unused = openCalls.add(proxy);
         return proxy;
     }
@@ -184,8 +185,8 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /** Marks this call as an upgrade of the given read hold to a write hold. */
-    public void upgrade(Hold read) {
-        readHold = read;
+    public void upgrade(Hold hold) {
+        readHold = hold;
     }
 
     /**
@@ -223,6 +224,8 @@ public final class AcquireCall extends NumberedRequest {
 
     /**
      * Whether the acquire is first sent without queueing, although its caller is willing to wait.
+     * This is done while the owner is still releasing another lock, because the cluster could
+     * detect a false deadlock if the owner waited while it still appeared to hold that lock.
      */
     public boolean triesFirst() {
         return triesFirst;
@@ -236,10 +239,10 @@ public final class AcquireCall extends NumberedRequest {
      * Stores a recall until the grant arrives. If there are several, keeps the one that ends the
      * hold first.
      */
-    public void recalledEarly(EarlyRecall next) {
+    public void recalledEarly(EarlyRecall newRecall) {
         EarlyRecall storedRecall = earlyRecall();
-        if (storedRecall == null || next.endsHoldBefore(storedRecall)) {
-            earlyRecall = next;
+        if (storedRecall == null || newRecall.endsHoldBefore(storedRecall)) {
+            earlyRecall = newRecall;
         }
     }
 
@@ -362,8 +365,8 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Makes a timeout fail with the given exception if the cause may be an unavailable cluster,
-     * that is, unless the lock is known to be held.
+     * Makes the call fail with the given exception if it times out and the lock is not known to be
+     * held. Such a timeout may mean that the cluster is unavailable.
      */
     public void failIfUnavailable(Supplier<RuntimeException> exception) {
         unavailableException = exception;
@@ -383,8 +386,8 @@ public final class AcquireCall extends NumberedRequest {
             hold.get().setAsyncRelease(spec.asyncRelease());
             openCalls.measure(hold.get());
         }
-        boolean isFirst = promise.complete(hold);
-        if (isFirst) {
+        boolean didSettle = promise.complete(hold);
+        if (didSettle) {
             openCalls.recordOutcome(
                     this,
                     hold.isPresent()
@@ -394,35 +397,35 @@ public final class AcquireCall extends NumberedRequest {
             // Nobody receives the hold, so remove it from the metrics.
             hold.ifPresent(Hold::forget);
         }
-        return isFirst;
+        return didSettle;
     }
 
     public boolean fail(Supplier<? extends RuntimeException> exception) {
         timer.cancel();
-        boolean isFirst = promise.fail(exception);
-        if (isFirst) {
+        boolean didSettle = promise.fail(exception);
+        if (didSettle) {
             openCalls.recordFailure(this, exception);
         }
-        return isFirst;
+        return didSettle;
     }
 
     /**
-     * Records that the caller has stopped waiting. Returns false if it was already settled. Any
-     * thread.
+     * Records that the caller has stopped waiting. Returns false if the call had already completed,
+     * failed or been given up. May be called from any thread.
      *
      * @param outcome the outcome as the caller sees it
      */
     public boolean giveUp(ClientMetrics.Outcome outcome) {
-        boolean isFirst = promise.giveUp();
-        if (isFirst) {
+        boolean didSettle = promise.giveUp();
+        if (didSettle) {
             openCalls.recordOutcome(this, outcome);
         }
-        return isFirst;
+        return didSettle;
     }
 
     /**
-     * Gives up a {@linkplain AcquireSpec#proxy proxy} that no caller needs any more. Returns false
-     * if it was already settled.
+     * Gives up a {@linkplain #proxy proxy} that no caller needs any more. Returns false if the
+     * proxy had already completed, failed or been given up.
      */
     public boolean abandon() {
         return giveUp(ClientMetrics.Outcome.CANCELLED);
@@ -465,7 +468,7 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Starts cancelling an acquire that its caller no longer wants. Loop thread.
+     * Starts cancelling an acquire that its caller no longer wants. Must be called on the loop.
      *
      * @return the cancel request to send, or null if cancellation has already started or nothing is
      *     left to cancel
@@ -488,8 +491,9 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Whether the cancel has been sent. Until then the acquire is still resent, because it may
-     * occupy the {@link RequestSender} slot that the cancel needs.
+     * Whether the cancel request has been sent. Until then the acquire is still resent, because
+     * {@link RequestSender} limits the requests in flight, and the cancel request may have to wait
+     * until the acquire is answered.
      */
     @Override
     boolean isSuperseded() {

@@ -54,7 +54,7 @@ public final class DescribeCalls {
 
         /**
          * Runs the call's first step on the loop. The call fails if the client has an internal
-         * error. Any thread.
+         * error. May be called from any thread.
          */
         public void begin(SupervisedLoop loop, Runnable step) {
             loop.submit(promise, cause -> promise.fail(() -> Errors.internalError(cause)), step);
