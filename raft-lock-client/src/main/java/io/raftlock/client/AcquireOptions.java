@@ -65,8 +65,7 @@ public final class AcquireOptions {
 
     /**
      * Keeps the lock unavailable to others for at least the given time, counted from the grant,
-     * even if it is released earlier or the application exits. This keeps a short job from running
-     * again on a machine whose clock is behind. Applies only to a single mutex, not to lock sets,
+     * even if it is released earlier or the application exits. This prevents a short scheduled job from running a second time on a machine whose clock is behind. Applies only to a single mutex, not to lock sets,
      * read-write locks or semaphores.
      *
      * @param shortest the minimum hold time; rounded up to whole milliseconds; at most ten years,
@@ -81,7 +80,7 @@ public final class AcquireOptions {
 
     /**
      * Makes {@link RaftLockClient#takeUp} replace the {@link #minHold} of a {@link DetachedHold}
-     * with the one in these options, if any. Other calls ignore this setting.
+     * with the one in these options, if any. By default, the earlier minimum hold time still applies after the lock is claimed. Other calls ignore this setting.
      */
     public AcquireOptions replacingMinHold() {
         return with(copy -> copy.replacesMinHold = true);
@@ -197,15 +196,14 @@ public final class AcquireOptions {
      * it on without contacting the cluster, with a greater token for each holder. This option is
      * for a lock that many threads in a few processes compete for. It gives up strict
      * first-come-first-served order: once another client is waiting, the lock is passed on at most
-     * {@code maxTurns} more times, and not after {@code maxTime}. Then the lock goes to the head of
+     * {@code maxTurns} more times, and only until {@code maxTime} has elapsed. Then the lock goes to the first waiter in
      * the cluster's queue. Default: the limits of the client ({@link
      * RaftLockClient.Builder#localHandOff}).
      *
-     * <p>Requires {@link #cacheFor}. An acquire still waits in the cluster's queue if it cannot be
-     * cached, if it uses {@link #onProgress}, or if its thread holds another lock.
+     * <p>Requires {@link #cacheFor}. An acquire still waits in the cluster's queue if the lock cannot be cached, if the acquire uses {@link #onProgress}, or if its thread holds another lock.
      *
-     * @param maxTurns zero to disable local hand-off
-     * @param maxTime counted from when this client learns that another client is waiting. Reaching
+     * @param maxTurns the maximum number of hand-offs while another client is waiting, or zero to disable local hand-off
+     * @param maxTime how long hand-offs may continue, counted from when this client learns that another client is waiting. Reaching
      *     this limit does not end the current hold
      * @throws IllegalArgumentException if a limit is negative, or if {@code maxTime} is zero and
      *     {@code maxTurns} is not

@@ -27,7 +27,7 @@ final class AsyncTask<T extends @Nullable Object> {
     /**
      * Creates a task that runs in the given trace context.
      *
-     * @param traceContext runs the task and completes the result, directly on the calling thread
+     * @param traceContext a same-thread executor that restores the caller's trace context; used to run the task and to complete the result
      */
     AsyncTask(
             Function<? super LockGrant, ? extends CompletionStage<T>> body, Executor traceContext) {
@@ -70,7 +70,7 @@ final class AsyncTask<T extends @Nullable Object> {
                                         failure == null
                                                 ? () -> onValue.accept(value)
                                                 : () -> result.completeExceptionally(failure)));
-        unused = result.whenComplete((any, thrown) -> acquire.cancel(false));
+        unused = result.whenComplete((value, thrown) -> acquire.cancel(false));
         return result;
     }
 

@@ -65,9 +65,9 @@ public final class DetachedHold {
                         parts[2],
                         new FencingToken(Long.parseLong(parts[0])),
                         HexFormat.fromHexDigitsToLong(parts[1]));
-            } catch (IllegalArgumentException wrongDigits) {
+            } catch (IllegalArgumentException invalidNumber) {
                 throw new IllegalArgumentException(
-                        "the text is not a valid detached hold", wrongDigits);
+                        "the text is not a valid detached hold", invalidNumber);
             }
         }
         throw new IllegalArgumentException("the text is not a valid detached hold");

@@ -4,8 +4,7 @@ import java.time.Duration;
 
 /**
  * A distributed counterpart of {@link java.util.concurrent.CountDownLatch}. It opens when its count
- * reaches zero, and stays open for as long as the cluster stores it. Use a new name for each
- * occasion.
+ * reaches zero, and stays open for as long as the cluster stores it. Use a new name for each event to be awaited.
  *
  * <pre>{@code
  * client.latch("import/2026-12-21", 3).countDown(); // by each of three applications
@@ -32,26 +31,26 @@ public interface DistributedLatch {
      * Counts down by the given amount, but not below zero. The count-down is applied exactly once,
      * even if the leader fails during the call. Not interruptible; the interrupt flag stays set.
      *
-     * @param by the amount to subtract; at least 1
+     * @param amount the amount to subtract; at least 1
      * @return the remaining count
      * @throws ClusterUnavailableException if the cluster could not be reached: nothing was counted
      * @throws OutcomeUnknownException if there is no response within the request timeout
      * @throws LockRefusedException with {@link RefusalCode#WRONG_KIND} if the name is in use as
      *     another kind of lock, or as a latch with another count
      */
-    int countDown(int by);
+    int countDown(int amount);
 
     /**
      * Counts down as {@link #countDown(int)} does, and sets when the cluster deletes the latch,
      * whether it is open or not. A later count-down with a lifetime replaces that deadline; one
      * without a lifetime leaves it unchanged.
      *
-     * @param by the amount to subtract; at least 1
+     * @param amount the amount to subtract; at least 1
      * @param lifetime counted from now; positive and at most ten years
      * @return the remaining count
      * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
      */
-    default int countDown(int by, Duration lifetime) {
+    default int countDown(int amount, Duration lifetime) {
         throw new UnsupportedOperationException(
                 getClass().getName() + " does not support lifetimes");
     }
@@ -83,10 +82,10 @@ public interface DistributedLatch {
     /**
      * Waits until the latch is open, or the given time has elapsed.
      *
-     * @param longest how long to wait
+     * @param timeout how long to wait
      * @return whether it is open
      * @throws InterruptedException if interrupted while waiting
      * @throws LockRefusedException as for {@link #await()}
      */
-    boolean await(Duration longest) throws InterruptedException;
+    boolean await(Duration timeout) throws InterruptedException;
 }

@@ -44,7 +44,7 @@ import java.util.function.Supplier;
  * has elapsed. As soon as it is lost according to the local clock, {@link #isHeldByCurrentThread}
  * is false and {@link #holdCount} is 0.
  *
- * <p>Each loss is reported to the thread once: by the result of {@code isHeldByCurrentThread} or
+ * <p>Each loss is reported to the thread once, either by the result of {@code isHeldByCurrentThread} or
  * {@code holdCount}, or by a {@link LockLostException} from {@link #unlock} or from a method of
  * {@link Lock} that acquires the lock. A nested {@code lock()} therefore cannot hide the loss from
  * the enclosing code by silently reacquiring the lock. Once the loss has been reported, the thread
@@ -72,7 +72,7 @@ public interface DistributedLock extends Lock {
     String name();
 
     /**
-     * Returns the names of all locks in a lock set, in order, or the single name of any other lock.
+     * Returns the names of all locks in a lock set, in sorted order, or the single name of any other lock.
      */
     default List<String> names() {
         return List.of(name());
@@ -126,7 +126,7 @@ public interface DistributedLock extends Lock {
      * queue in the background, and releases the lock if it is granted too late. A time of zero or
      * less means a single attempt without waiting in the queue, like {@link #tryLock()}.
      *
-     * <p>A free lock is acquired however short the time: while a leader is connected, the call
+     * <p>A free lock is acquired even if the timeout is very short: while a leader is connected, the call
      * waits for the leader's first response. The call may therefore overrun the given time by 50 ms
      * or by the usual response time, whichever is longer, but by at most a second. Without a
      * leader, the call returns on time. If the time is too short for any response, the call does
@@ -195,7 +195,7 @@ public interface DistributedLock extends Lock {
      * @param body the task
      * @throws LockLostException if the lock was lost before the task had ended
      */
-    @SuppressWarnings("try") // the resource is there to be closed
+    @SuppressWarnings("try") // the resource is used only for its close()
     default void run(Runnable body) {
         Objects.requireNonNull(body, "body");
         lock();
@@ -212,7 +212,7 @@ public interface DistributedLock extends Lock {
      * @throws LockLostException if the lock was lost before the task had ended
      * @throws Exception if the task throws it
      */
-    @SuppressWarnings("try") // the resource is there to be closed
+    @SuppressWarnings("try") // the resource is used only for its close()
     default <T extends @Nullable Object> T call(Callable<T> body) throws Exception {
         Objects.requireNonNull(body, "body");
         lock();
@@ -222,8 +222,7 @@ public interface DistributedLock extends Lock {
     }
 
     /**
-     * Runs a task as {@link #run(Runnable)} does, but waits for the lock no longer than the given
-     * time, which does not limit the task.
+     * Runs a task as {@link #run(Runnable)} does, but waits for the lock no longer than the given time. The timeout does not apply to the task itself.
      *
      * @param longest how long to wait, as for {@link #tryLock(Duration)}
      * @param body the task
@@ -234,7 +233,7 @@ public interface DistributedLock extends Lock {
      * @throws InterruptedException if the thread was interrupted before it acquired the lock
      * @throws LockLostException if the lock was lost before the task had ended
      */
-    @SuppressWarnings("try") // the resource is there to be closed
+    @SuppressWarnings("try") // the resource is used only for its close()
     default void run(Duration longest, Runnable body)
             throws InterruptedException, TimeoutException {
         Objects.requireNonNull(body, "body");
@@ -253,7 +252,7 @@ public interface DistributedLock extends Lock {
      *     task has not run
      * @throws Exception if the task throws it
      */
-    @SuppressWarnings("try") // the resource is there to be closed
+    @SuppressWarnings("try") // the resource is used only for its close()
     default <T extends @Nullable Object> T call(Duration longest, Callable<T> body)
             throws Exception {
         Objects.requireNonNull(body, "body");
@@ -329,7 +328,7 @@ public interface DistributedLock extends Lock {
 
     /**
      * Runs a task as {@link #runAsync(Function)} does, but waits for the lock no longer than the
-     * given time, which does not limit the task.
+     * given time. The timeout does not apply to the task itself.
      *
      * @param longest how long to wait, as for {@link #tryAcquireAsync(Duration)}
      * @param options the options for the acquire
@@ -432,7 +431,7 @@ public interface DistributedLock extends Lock {
      * Waits for the lock as {@link #acquire()} does, but stays in the queue no longer than the
      * given time. After that, the client leaves the queue in the background, and releases the lock
      * if it is granted too late. A time of zero or less means a single attempt without waiting in
-     * the queue. A free lock is acquired however short the time, as with {@link #tryLock(long,
+     * the queue. A free lock is acquired even if the timeout is very short, as with {@link #tryLock(long,
      * TimeUnit)}.
      *
      * @param longest how long to wait, by the local monotonic clock
@@ -490,7 +489,7 @@ public interface DistributedLock extends Lock {
 
     /**
      * Acquires the lock asynchronously as {@link #acquireAsync()} does, but stays in the queue no
-     * longer than the given time. A free lock is acquired however short the time, as with {@link
+     * longer than the given time. A free lock is acquired even if the timeout is very short, as with {@link
      * #tryLock(long, TimeUnit)}.
      *
      * @param longest how long to wait; zero or less means a single attempt without waiting in the

@@ -32,7 +32,7 @@ public interface DistributedSemaphore {
     String name();
 
     /**
-     * Returns the number of permits that was declared for this object, regardless of any resize.
+     * Returns the number of permits that was passed to {@link RaftLockClient#semaphore}, regardless of any resize.
      */
     int permits();
 
@@ -49,7 +49,7 @@ public interface DistributedSemaphore {
 
     /**
      * Asks the cluster how many permits are currently free. Use this only for monitoring: the
-     * number may have changed by the time it is returned, and waiters come first. If there are more
+     * number may have changed by the time it is returned, and queued callers receive free permits first. If there are more
      * holders than {@link RaftLockClient#details} lists, each unlisted holder is assumed to have
      * one permit. Fails as {@link #permitsInForce} does.
      */
@@ -100,8 +100,7 @@ public interface DistributedSemaphore {
 
     /**
      * Runs a task while holding one permit: calls {@link #acquire()}, then the task, then {@link
-     * LockGrant#release}. Unlike a lock, a permit is not reentrant, so a nested call takes another
-     * one, and an interrupt ends the wait.
+     * LockGrant#release}. Unlike a lock, a permit is not reentrant, so a nested call takes another one. An interrupt ends the wait for the permit.
      *
      * <p>An exception from the task is rethrown unchanged. If the release fails too, its exception
      * is added as a suppressed exception.
@@ -111,7 +110,7 @@ public interface DistributedSemaphore {
      * @throws java.util.concurrent.CancellationException if the thread was interrupted before it
      *     acquired the permit; the interrupt flag stays set
      */
-    @SuppressWarnings("try") // the resource is there to be closed
+    @SuppressWarnings("try") // the resource is used only for its close()
     default void run(Runnable body) {
         Objects.requireNonNull(body, "body");
         try (Unlocking unlocking = acquire()::release) {
@@ -126,7 +125,7 @@ public interface DistributedSemaphore {
      * @param body the task
      * @throws Exception if the task throws it
      */
-    @SuppressWarnings("try") // the resource is there to be closed
+    @SuppressWarnings("try") // the resource is used only for its close()
     default <T extends @Nullable Object> T call(Callable<T> body) throws Exception {
         Objects.requireNonNull(body, "body");
         try (Unlocking unlocking = acquire()::release) {
@@ -135,8 +134,7 @@ public interface DistributedSemaphore {
     }
 
     /**
-     * Runs a task as {@link #run(Runnable)} does, but waits for the permit no longer than the given
-     * time, which does not limit the task.
+     * Runs a task as {@link #run(Runnable)} does, but waits for the permit no longer than the given time. The timeout does not apply to the task itself.
      *
      * @param longest how long to wait, as for {@link #tryAcquire(Duration)}
      * @param body the task
@@ -144,7 +142,7 @@ public interface DistributedSemaphore {
      * @throws ClusterUnavailableException if the cluster did not respond in that time; the task has
      *     not run
      */
-    @SuppressWarnings("try") // the resource is there to be closed
+    @SuppressWarnings("try") // the resource is used only for its close()
     default void run(Duration longest, Runnable body) throws TimeoutException {
         Objects.requireNonNull(body, "body");
         try (Unlocking unlocking = acquireWithin(longest)::release) {
@@ -160,7 +158,7 @@ public interface DistributedSemaphore {
      * @throws TimeoutException if no permit was available in that time; the task has not run
      * @throws Exception if the task throws it
      */
-    @SuppressWarnings("try") // the resource is there to be closed
+    @SuppressWarnings("try") // the resource is used only for its close()
     default <T extends @Nullable Object> T call(Duration longest, Callable<T> body)
             throws Exception {
         Objects.requireNonNull(body, "body");

@@ -25,7 +25,7 @@ public interface LockGrant extends AutoCloseable {
     String lockName();
 
     /**
-     * Returns the names of all locks in a lock set, in order, or the single name of any other lock.
+     * Returns the names of all locks in a lock set, in sorted order, or the single name of any other lock.
      */
     default List<String> lockNames() {
         return List.of(lockName());
@@ -73,7 +73,7 @@ public interface LockGrant extends AutoCloseable {
     /**
      * Returns a stage that completes when the hold is lost, and never completes if it is released
      * first. After a release that did not wait ({@link AcquireOptions#asyncRelease}), the stage
-     * still completes if the hold was lost before the release took effect. Dependents run on the
+     * still completes if the hold was lost before the release took effect. Dependent stages run on the
      * client's callback executor.
      */
     CompletionStage<LossReason> lost();
@@ -82,8 +82,7 @@ public interface LockGrant extends AutoCloseable {
      * Returns a stage that completes when an operator requests the release of this lock. Such a
      * request is a forced release with a revocation grace period, which gives this holder time to
      * finish. From then on {@link #remaining} is at most the length of that period, after which the
-     * hold is lost with {@link LossReason#FORCED}. The stage's value is the operator's reason, or
-     * empty if none has arrived. Dependents run on the client's callback executor.
+     * hold is lost with {@link LossReason#FORCED}. The stage's value is the operator's reason, or an empty string if the client has received no reason. Dependent stages run on the client's callback executor.
      */
     default CompletionStage<String> releaseRequested() {
         return new CompletableFuture<String>().minimalCompletionStage();
@@ -94,7 +93,7 @@ public interface LockGrant extends AutoCloseable {
      * restart, can claim it ("take it up") with {@link RaftLockClient#takeUp}. Not interruptible;
      * the interrupt flag stays set.
      *
-     * @param longest the time after which the lock becomes free if nobody takes it up; rounded up
+     * @param maxDuration the time after which the lock becomes free if nobody takes it up; rounded up
      *     to whole milliseconds; at most ten years
      * @return the handle needed to take the lock up
      * @throws LockLostException if the hold was already lost, or may have been; in that case it is
@@ -103,7 +102,7 @@ public interface LockGrant extends AutoCloseable {
      *     or can have several holders
      * @throws IllegalMonitorStateException if the grant was already released
      */
-    default DetachedHold detach(Duration longest) {
+    default DetachedHold detach(Duration maxDuration) {
         throw new UnsupportedOperationException("detach");
     }
 
@@ -122,7 +121,7 @@ public interface LockGrant extends AutoCloseable {
     void release();
 
     /**
-     * Releases the lock. Cancelling the future does not undo the release. A second call releases
+     * Releases the lock asynchronously. Cancelling the future does not undo the release. A second call releases
      * nothing and returns a future of the first release, or a completed one if the first release
      * was through {@link #release}.
      *

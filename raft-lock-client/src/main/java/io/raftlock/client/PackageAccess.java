@@ -29,8 +29,8 @@ final class PackageAccess extends ApiAccess {
             @Nullable Duration maxWait,
             AcquireOptions options,
             Function<? super LockGrant, ? extends CompletionStage<T>> body,
-            Executor context) {
-        AsyncTask<T> task = new AsyncTask<>(body, context);
+            Executor traceContext) {
+        AsyncTask<T> task = new AsyncTask<>(body, traceContext);
         return maxWait == null
                 ? task.runAfter(lock.acquireAsync(options))
                 : task.runWithin(lock, maxWait, options);

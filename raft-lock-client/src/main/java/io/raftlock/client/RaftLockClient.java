@@ -55,8 +55,7 @@ import java.util.stream.Stream;
  * holds. The next call opens a new session. {@link #addSessionListener} and {@link LockGrant#lost}
  * report the loss.
  *
- * <p>Locks, semaphores, latches and elections that one client returns for equal arguments are
- * equal.
+ * <p>Two locks, semaphores, latches or elections are equal if the same client returned them for equal arguments.
  *
  * <p>All methods are safe for use by several threads.
  */
@@ -289,7 +288,7 @@ public final class RaftLockClient implements AutoCloseable {
     /**
      * Removes a listener.
      *
-     * @param listener to remove; nothing happens if it was not added
+     * @param listener the listener to remove; nothing happens if it was not added
      */
     public void removeSessionListener(SessionListener listener) {
         core.router().keeper().events().remove(listener);
@@ -467,7 +466,7 @@ public final class RaftLockClient implements AutoCloseable {
         /**
          * Sets whether releases return without waiting for the cluster. Default: false.
          *
-         * @param enabled for all acquires without a setting of their own; see {@link
+         * @param enabled the default for acquires that do not set this option; see {@link
          *     AcquireOptions#asyncRelease}
          */
         public Builder asyncRelease(boolean enabled) {
@@ -476,8 +475,7 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Lets callers in this client pass cached locks to each other, within these limits while
-         * another client is waiting; see {@link AcquireOptions#localHandOff}. Requires {@link
+         * Lets callers in this client pass cached locks to each other. The given limits apply while another client is waiting; see {@link AcquireOptions#localHandOff}. Requires {@link
          * #cacheFor}. Default: off.
          *
          * @throws IllegalArgumentException if a limit is negative, or if {@code maxTime} is zero
@@ -525,8 +523,7 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Sets the executor for listeners and dependents of futures. Default: daemon threads of the
-         * client, one for each callback that blocks, whose context class loader is the client's.
+         * Sets the executor for listeners and the dependent stages of futures. By default, the client uses its own daemon threads, and starts another one for each callback that blocks. Their context class loader is the client's.
          * These threads also run tasks that the executor refuses or would run on the calling
          * thread.
          *
@@ -538,7 +535,7 @@ public final class RaftLockClient implements AutoCloseable {
          * other callbacks. With a custom executor their events have priority, but they wait if all
          * its threads are blocked. Candidates never use the executor.
          *
-         * @param executor is not shut down by the client; must not drop tasks silently
+         * @param executor the executor, which must not drop tasks silently. The client does not shut it down
          */
         public Builder callbackExecutor(Executor executor) {
             callbackExecutor = executor;
@@ -557,7 +554,7 @@ public final class RaftLockClient implements AutoCloseable {
             return this;
         }
 
-        /** As {@link #meterRegistry(MeterRegistry, Function)}, without a tag for locks. */
+        /** As {@link #meterRegistry(MeterRegistry, Function)}, with the {@code lock} tag always set to {@code none}. */
         public Builder meterRegistry(MeterRegistry registry) {
             return meterRegistry(registry, lock -> "none");
         }
@@ -595,7 +592,7 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Builds the client. Does not wait for the cluster: the first call that needs it does.
+         * Builds the client. This method does not wait for a connection; the first call that needs the cluster waits instead.
          *
          * @throws IllegalStateException if there are no endpoints
          * @throws IllegalArgumentException if a file or certificate of {@link #tls} cannot be used,

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * The TLS settings of a client. Instances are immutable: each method returns a modified copy, as in
  * {@code TlsOptions.defaults().authority(Path.of("ca.pem"))}.
  *
- * <p>The certificate of each node must be valid for the host in its client address. Files that
+ * <p>The certificate of each node must be valid for the host in the address at which clients connect to that node. Files that
  * change are reloaded while the client runs.
  */
 public final class TlsOptions {

@@ -232,7 +232,7 @@ public final class ColumnGuard {
         if (readFenceOrThrowIfStale(connection, token, key).isEmpty()) {
             return false;
         }
-        // The row may have been inserted in between.
+        // The row may have been inserted between the update and the read.
         if (write(connection, token, key, assignments, values) > 0) {
             return true;
         }
@@ -288,17 +288,17 @@ public final class ColumnGuard {
     }
 
     /**
-     * Rejects more values than the assignments take. MariaDB's driver ignores surplus parameters,
+     * Throws if there are more values than the assignments have placeholders. MariaDB's driver ignores surplus parameters,
      * so a surplus value would be bound in place of the row's key.
      */
     private static void requireNoSurplusValues(
-            PreparedStatement update, int boundCount, String assignments, int values)
+            PreparedStatement update, int boundCount, String assignments, int valueCount)
             throws SQLException {
         int surplus = boundCount - update.getParameterMetaData().getParameterCount();
         if (surplus > 0) {
             throw new SQLException(
                     "the assignments \"%s\" take %d values, not %d: pass one value for each ?"
-                            .formatted(assignments, values - surplus, values),
+                            .formatted(assignments, valueCount - surplus, valueCount),
                     WRONG_PARAMETER_COUNT);
         }
     }
