@@ -115,6 +115,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         }
     }
 
+    /** Cancels an acquire whose caller is no longer waiting for it. */
     void giveUp(AcquireCall call) {
         call.cancelTimer();
         localHolds.giveUp(call);
@@ -125,7 +126,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     }
 
     /**
-     * Releases a hold through whichever granted it (its <i>lender</i>): the session or {@link
+     * Releases a hold through the source that granted it (its <i>lender</i>), which is either a session or {@link
      * LocalHolds}.
      */
     void release(ReleaseCall call) {
@@ -227,7 +228,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
      * further acquires, and cancels those that are taking over a detached hold, so that the hold
      * stays detached. Detaches in flight must also finish before the session closes.
      *
-     * @return true once every such cancel and every detach has been answered
+     * @return true once the cluster has answered all of these cancellations and detaches
      */
     public boolean settleReservations() {
         stage = Stage.CLOSING;
@@ -249,9 +250,9 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     }
 
     /** Ends all holds and the session; see {@link SessionKeeper#close}. */
-    public void close(Runnable afterwards) {
+    public void close(Runnable onClosed) {
         stage = Stage.CLOSING;
         localHolds.close();
-        keeper.close(afterwards);
+        keeper.close(onClosed);
     }
 }

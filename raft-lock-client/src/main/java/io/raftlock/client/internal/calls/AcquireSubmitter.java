@@ -25,9 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * Submits acquires from the callers' threads to the loop, and cancels them. For use by any thread.
  *
- * <p>Callers could avoid waking the loop by updating the client's state themselves, but a stack
- * overflow halfway through would leave it inconsistent. The loop also wakes each blocked caller
- * directly: if callers woke each other, one that is starved of CPU time would delay the rest. Only
+ * <p>Callers do not update the client's state themselves. That would save waking the loop, but a stack overflow in the middle of an update would leave the state inconsistent. Each blocked caller is woken directly by the loop: if callers woke each other, one that is starved of CPU time would delay the rest. Only
  * a {@link CachedLock} is acquired and released on the callers' threads.
  */
 final class AcquireSubmitter {
@@ -64,7 +62,7 @@ final class AcquireSubmitter {
         return roundTrip.waitModeFor(timeoutNanos);
     }
 
-    /** Makes a call with the given timeout fail in an outage, if its options say so. */
+    /** If the call's options request it, makes the call throw when it times out, unless another owner is known to hold the lock. */
     void failOnOutageIfRequested(AcquireCall call, long timeoutNanos) {
         if (call.options().failsIfUnavailable) {
             call.failIfUnavailable(() -> context.unavailable(Duration.ofNanos(timeoutNanos)));
@@ -111,6 +109,7 @@ final class AcquireSubmitter {
         return wasGivenUp;
     }
 
+    /** Asks the loop to cancel the acquire and to release anything that it acquired. */
     void cancel(AcquireCall call) {
         try {
             loop.execute(() -> router.giveUp(call));

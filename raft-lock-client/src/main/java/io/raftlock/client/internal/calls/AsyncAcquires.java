@@ -100,7 +100,7 @@ public final class AsyncAcquires {
             // Also runs when the user completes the future, by cancel() or otherwise.
             CompletableFuture<T> unused =
                     future.whenComplete(
-                            (any, thrown) -> {
+                            (result, failure) -> {
                                 submitter.giveUp(call, ClientMetrics.Outcome.CANCELLED);
                                 span.end(ClientMetrics.Outcome.CANCELLED);
                             });
@@ -109,6 +109,8 @@ public final class AsyncAcquires {
 
         private void onSettled() {
             context.callbacks().run(this::completeFuture);
+            // A thread that is blocked on the future may also complete it, and so need not wait for
+            // the callback executor.
             future.setCompleter(this::completeFuture);
         }
 

@@ -56,6 +56,7 @@ public final class BlockingAcquires {
     public Hold acquireInterruptibly(AcquireSpec spec) throws InterruptedException {
         AcquireCall call = submit(spec, WaitMode.UNLIMITED);
         call.promise().awaitInterruptibly(loop, Durations.deadline(loop, Long.MAX_VALUE));
+        // Giving up succeeds only if there is no result yet, so the wait was interrupted.
         if (submitter.giveUp(call, ClientMetrics.Outcome.CANCELLED)) {
             throw new InterruptedException();
         }
@@ -97,8 +98,9 @@ public final class BlockingAcquires {
         submitter.submit(call);
         call.promise().awaitInterruptibly(loop, deadline);
         if (!call.promise().isSettled() && loop.nanoTime() - deadline >= 0) {
-            awaitFirstAnswer(call, deadline);
+            awaitFirstResponse(call, deadline);
         }
+        // If the call has no result, only an interrupt can have ended the wait before the deadline.
         boolean isInterrupted = loop.nanoTime() - deadline < 0;
         if (!submitter.giveUp(
                 call,
@@ -118,7 +120,7 @@ public final class BlockingAcquires {
      * Waits past the deadline if the first response may still arrive. The loop ends the call at
      * once if no response is expected.
      */
-    private void awaitFirstAnswer(AcquireCall call, long deadline) {
+    private void awaitFirstResponse(AcquireCall call, long deadline) {
         try {
             loop.execute(() -> call.timedOut(loop));
         } catch (RejectedExecutionException closed) {

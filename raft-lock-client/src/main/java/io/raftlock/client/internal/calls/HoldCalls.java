@@ -31,14 +31,14 @@ public final class HoldCalls {
     private final SupervisedLoop loop;
     private final AcquireRouter router;
     private final WatchedHolds watchedHolds;
-    private final RandomGenerator secrets;
+    private final RandomGenerator secretGenerator;
     private final Callbacks callbacks;
 
     HoldCalls(ClientContext context, AcquireRouter router, WatchedHolds watchedHolds) {
         this.loop = context.loop();
         this.router = router;
         this.watchedHolds = watchedHolds;
-        this.secrets = context.platform().secrets();
+        this.secretGenerator = context.platform().secrets();
         this.callbacks = context.callbacks();
     }
 
@@ -171,10 +171,11 @@ public final class HoldCalls {
         return Durations.holdMillis("the duration of a detached hold", maxDuration);
     }
 
+    /** Returns a nonzero secret, which the next owner must present to take up a detached hold. */
     private long newSecret() {
         long secret = 0;
         while (secret == 0) {
-            secret = secrets.nextLong();
+            secret = secretGenerator.nextLong();
         }
         return secret;
     }
@@ -219,7 +220,7 @@ public final class HoldCalls {
         return hold.lostException(reason == null ? LossReason.NO_LONGER_HELD : reason);
     }
 
-    /** Connects a future with a release. */
+    /** An asynchronous release, whose result completes a future on the callback executor. */
     private final class Release {
         private final CompletableFuture<Void> future;
         private final CallPromise<Hold> promise = CallPromise.withCallback(this::onSettled);

@@ -139,7 +139,7 @@ final class LocalHolds implements Lender {
 
     /**
      * Recovers from an internal failure, which has ended all calls and timers. The holds are kept,
-     * because they have no lease that would give their threads time to stop.
+     * because their threads may still be working. Unlike a session's holds, they have no lease that would keep other callers out while those threads stop.
      */
     void restart() {
         waiters.clear();

@@ -26,12 +26,12 @@ final class Nesting {
     private final ThreadLocal<List<Object>> stacks = ThreadLocal.withInitial(ArrayList::new);
 
     /**
-     * Tells the call which hold it is nested in, unless the cluster can infer that from the owner.
+     * Records the current thread's innermost hold in the call. This is unnecessary if the cluster can already attribute all of the thread's holds to the caller: each either has the same owner as the call, or is a cached lock that the request lists as in use. Only an acquire that waits indefinitely sends that list.
      */
     void setEnclosingHold(AcquireCall call) {
         List<Object> stack = stacks.get();
         Hold innermost = null;
-        boolean hasOtherOwner = false;
+        boolean hasUnattributedHold = false;
         for (int depth = 0; depth < stack.size(); depth++) {
             Object entry = stack.get(depth);
             Object referent = entry instanceof WeakReference<?> reference ? reference.get() : entry;
@@ -39,12 +39,12 @@ final class Nesting {
                 truncate(stack, depth);
             } else {
                 innermost = hold;
-                hasOtherOwner |=
+                hasUnattributedHold |=
                         hold.owner() != call.owner()
                                 && (call.isTry() || !call.spec().inUse().contains(hold.number()));
             }
         }
-        if (innermost != null && hasOtherOwner && hasRoom(stack)) {
+        if (innermost != null && hasUnattributedHold && hasRoom(stack)) {
             call.nestIn(innermost);
         }
     }
@@ -64,6 +64,7 @@ final class Nesting {
         }
     }
 
+    /** Records the hold as the current thread's innermost, unless the stack is full. */
     void push(Hold hold) {
         List<Object> stack = stacks.get();
         if (hasRoom(stack)) {

@@ -89,8 +89,7 @@ public final class Queries {
     }
 
     /**
-     * Runs a query after the outstanding async releases. Reads bypass the log, and would otherwise
-     * overtake them.
+     * Runs a query after the outstanding async releases. A query does not go through the Raft log, so it could otherwise overtake those releases.
      */
     private <T> Optional<T> runQuery(DescribeCalls.DescribeCall<T> call) {
         return await(

@@ -1,6 +1,5 @@
 /**
- * Carries calls from the application's threads to the loop, decides who serves them, and brings the
- * results back.
+ * Passes calls from application threads to the client's event loop ("the loop"), routes them to the cache, the cluster or a local fallback, and delivers their results.
  */
 @NullMarked
 package io.raftlock.client.internal.calls;

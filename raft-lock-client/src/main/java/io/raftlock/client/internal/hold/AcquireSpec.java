@@ -50,11 +50,11 @@ public record AcquireSpec(
      * @throws IllegalArgumentException if the options do not apply to the kind of the given lock
      */
     public static AcquireSpec of(
-            LockKey lock, long owner, AcquireOptions options, ClientSettings client) {
+            LockKey lock, long owner, AcquireOptions options, ClientSettings settings) {
         OptionValues values = ApiAccess.get().valuesOf(options);
         UnavailablePolicy policy =
                 Objects.requireNonNullElse(
-                        ApiAccess.get().policyOf(options), client.whenUnavailable());
+                        ApiAccess.get().policyOf(options), settings.whenUnavailable());
         boolean isLocal = policy == UnavailablePolicy.LOCAL;
         if ((values.minHoldMillis > 0 || isLocal) && !lock.isSingleMutex()) {
             throw new IllegalArgumentException(
@@ -65,7 +65,7 @@ public record AcquireSpec(
                     "minHold needs the cluster, so it cannot be combined with"
                             + " UnavailablePolicy.LOCAL");
         }
-        Duration cacheFor = Objects.requireNonNullElse(values.cacheFor, client.cacheFor());
+        Duration cacheFor = Objects.requireNonNullElse(values.cacheFor, settings.cacheFor());
         if (values.handOff != null) {
             values.handOff.requireCaching(cacheFor);
         }
@@ -73,13 +73,13 @@ public record AcquireSpec(
         // A caller that wants its queue position must wait in the cluster, which reports it.
         HandOffLimit handOff =
                 cacheNanos > 0 && values.onProgress == null
-                        ? Objects.requireNonNullElse(values.handOff, client.handOff())
+                        ? Objects.requireNonNullElse(values.handOff, settings.handOff())
                         : HandOffLimit.NONE;
         // The hold that is used to await a latch is internal, so its loss must not be reported to
         // the user.
         boolean asyncRelease =
                 lock.mode().kind() != LockMode.Kind.LATCH
-                        && Objects.requireNonNullElse(values.asyncRelease, client.asyncRelease());
+                        && Objects.requireNonNullElse(values.asyncRelease, settings.asyncRelease());
         return new AcquireSpec(
                 values.request(lock, owner),
                 values,
@@ -103,6 +103,9 @@ public record AcquireSpec(
     /**
      * Adapts this acquire for a thread that holds other locks. Such a thread must wait in the
      * cluster, where deadlocks are detected.
+     *
+     * @param cachedInUse the request numbers of the cached locks that the thread is using
+     * @param upgradedHold the read hold that the thread is upgrading, or null
      */
     public AcquireSpec whileHolding(List<Long> cachedInUse, @Nullable Hold upgradedHold) {
         return cachedInUse.isEmpty() && upgradedHold == null && !handOff.isEnabled()
@@ -168,7 +171,7 @@ public record AcquireSpec(
     public AcquireSpec patient() {
         return new AcquireSpec(
                 lock,
-                options.with(next -> next.isPatient = true),
+                options.with(copy -> copy.isPatient = true),
                 whenUnavailable,
                 0,
                 false,

@@ -67,6 +67,8 @@ public final class CachedLock {
     }
 
     /**
+     * Creates a cached lock whose first use has not yet begun.
+     *
      * @param clusterHold the hold as the cluster knows it, which the application never receives
      */
     public CachedLock(
@@ -143,7 +145,7 @@ public final class CachedLock {
         return hold;
     }
 
-    /** Whether the acquire could be served if the requested tokens had arrived. */
+    /** Whether the cache could serve the acquire, except that it has run out of fencing tokens. */
     public synchronized boolean lacksOnlyTokens(AcquireSpec spec, long nowNanos) {
         return isFreeFor(spec, nowNanos) && tokens.isEmpty();
     }
@@ -173,8 +175,8 @@ public final class CachedLock {
     }
 
     /** Sets whether callers in this client are queued for the lock. Loop thread. */
-    public synchronized void setAwaited(boolean awaited) {
-        hasLocalWaiters = awaited;
+    public synchronized void setAwaited(boolean hasLocalWaiters) {
+        this.hasLocalWaiters = hasLocalWaiters;
     }
 
     /**

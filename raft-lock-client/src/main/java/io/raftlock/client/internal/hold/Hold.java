@@ -31,7 +31,7 @@ public final class Hold {
     private static final ClientLog LOG = new ClientLog(Hold.class);
 
     /**
-     * The limit on warnings per call of {@link #warnOfAbandoned}. The rest wait for the next call.
+     * The maximum number of warnings per call of {@link #warnOfAbandoned}. Any further abandoned holds are reported by later calls.
      */
     private static final int MAX_WARNINGS = 10;
 
@@ -97,9 +97,9 @@ public final class Hold {
         /**
          * The hold was released or lost.
          *
-         * @param lost why the hold was lost, or null if its owner released it
+         * @param lossReason why the hold was lost, or null if its owner released it
          */
-        record Ended(@Nullable LossReason lost) implements State {}
+        record Ended(@Nullable LossReason lossReason) implements State {}
     }
 
     /**
@@ -321,14 +321,14 @@ public final class Hold {
     public @Nullable LossReason lossReason() {
         long now = loop.nanoTime();
         if (stateAt(now) instanceof State.Ended ended) {
-            return ended.lost;
+            return ended.lossReason;
         }
         return lender.isLeaseLive(now) ? null : lender.leaseEnd();
     }
 
     /** Whether its owner ended the hold before it was lost. */
     public boolean wasReleased() {
-        return currentState() instanceof State.Ended ended && ended.lost == null;
+        return currentState() instanceof State.Ended ended && ended.lossReason == null;
     }
 
     /** Whether the hold is known to be over. Does not read the clock. */
@@ -416,7 +416,7 @@ public final class Hold {
      */
     public void lose(LossReason reason, Callbacks callbacks) {
         deadlineTimer.cancel();
-        LossReason firstReason = end(new State.Ended(reason)).lost;
+        LossReason firstReason = end(new State.Ended(reason)).lossReason;
         if (firstReason != null) {
             revocationWatcher.run();
             reportLoss(firstReason, callbacks);
@@ -433,7 +433,7 @@ public final class Hold {
      */
     void reportIfLost(Callbacks callbacks) {
         LossReason reason = lossReason();
-        LossReason firstReason = reason == null ? null : end(new State.Ended(reason)).lost;
+        LossReason firstReason = reason == null ? null : end(new State.Ended(reason)).lossReason;
         if (firstReason != null && !lost.isDone()) {
             reportLoss(firstReason, callbacks);
         }
@@ -452,13 +452,13 @@ public final class Hold {
      * Ends the hold if it is in the given state. Returns false if another thread has changed the
      * state.
      */
-    private boolean end(State held, State.Ended endState) {
-        boolean isFirst = state.compareAndSet(held, endState);
+    private boolean end(State expectedState, State.Ended endState) {
+        boolean isFirst = state.compareAndSet(expectedState, endState);
         if (isFirst && metrics != ClientMetrics.NONE) {
             metrics.held(-1);
             metrics.heldFor(lock, loop.nanoTime() - heldSinceNanos);
-            if (endState.lost != null) {
-                countLoss(endState.lost);
+            if (endState.lossReason != null) {
+                countLoss(endState.lossReason);
             }
         }
         return isFirst;

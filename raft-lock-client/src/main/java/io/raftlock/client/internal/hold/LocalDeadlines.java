@@ -22,30 +22,29 @@ public final class LocalDeadlines {
     /** The cluster clock is rounded down to milliseconds. */
     private static final long ROUNDING_NANOS = 1_000_000;
 
-    private boolean hasBound;
+    private boolean hasOffset;
     private boolean isEstimate;
     private long offsetNanos;
 
     /**
-     * Records that the cluster clock has reached the given time, and replaces the bound if it
-     * proves to be too late.
+     * Records that the cluster clock has reached the given time, and corrects the stored offset if this shows that the offset yields deadlines that are too late.
      */
     public void reached(long clockMillis, long nowNanos) {
         long maxOffsetNanos = nowNanos - clockMillis * SAFE_NANOS_PER_MILLI;
-        if (hasBound && offsetNanos - maxOffsetNanos > ROUNDING_NANOS) {
+        if (hasOffset && offsetNanos - maxOffsetNanos > ROUNDING_NANOS) {
             offsetNanos = maxOffsetNanos;
             isEstimate = true;
         }
     }
 
     /**
-     * Updates the bound from a response's cluster time and the time at which its request was sent.
+     * Updates the offset from a response's cluster time and the time at which its request was sent.
      */
     public void sample(long sentNanos, long clockMillis) {
         long candidate = sentNanos - clockMillis * SAFE_NANOS_PER_MILLI;
-        if (!hasBound || isEstimate || candidate - offsetNanos > 0) {
+        if (!hasOffset || isEstimate || candidate - offsetNanos > 0) {
             offsetNanos = candidate;
-            hasBound = true;
+            hasOffset = true;
             isEstimate = false;
         }
     }
@@ -66,7 +65,7 @@ public final class LocalDeadlines {
      */
     public long localDeadline(long deadlineMillis, long firstSentNanos, long maxHoldMillis) {
         long boundFromRequest = earliestEnd(firstSentNanos, maxHoldMillis);
-        if (!hasBound) {
+        if (!hasOffset) {
             return boundFromRequest;
         }
         long boundFromClock = offsetNanos + deadlineMillis * SAFE_NANOS_PER_MILLI;

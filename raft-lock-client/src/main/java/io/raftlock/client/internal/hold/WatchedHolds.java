@@ -55,16 +55,16 @@ public final class WatchedHolds implements LossWatcher.Watch {
 
     /** Reports lost holds, drops ended ones, and returns the time until the next hold may end. */
     private long scan() {
-        long nextNanos = Long.MAX_VALUE;
+        long minRemainingNanos = Long.MAX_VALUE;
         for (Iterator<Hold> iterator = holds.iterator(); iterator.hasNext(); ) {
             Hold hold = iterator.next();
             if (hold.isHeld()) {
-                nextNanos = Math.min(nextNanos, hold.leftNanos());
+                minRemainingNanos = Math.min(minRemainingNanos, hold.leftNanos());
             } else {
                 hold.reportIfLost(callbacks);
                 iterator.remove();
             }
         }
-        return nextNanos;
+        return minRemainingNanos;
     }
 }

@@ -19,11 +19,10 @@ import java.util.function.Consumer;
  * them. Owned by the loop. Look-ups run on other threads: a name service that does not answer must
  * stop neither the loop nor the look-up of other names.
  *
- * <p>Java caches the addresses of a name for 30 s, during which a node that has moved is not found.
- * The setting is JVM-wide, so a library must not change it. But the cache is case-sensitive and DNS
- * is not, so each look-up varies the case of the name.
+ * <p>Java caches the addresses of a name for 30 s, during which a node whose address has changed cannot be reached. That setting is JVM-wide, so a library must not change it. But the cache is case-sensitive and DNS
+ * is not, so each look-up bypasses the cache by varying the case of the name.
  *
- * <p>Netty's own resolver would add a dependency to every application.
+ * <p>Netty's own resolver is not used, because it would add a dependency to every application.
  */
 final class EndpointResolver {
     /**
@@ -124,6 +123,7 @@ final class EndpointResolver {
         }
     }
 
+    /** The look-up state of one host name: its last known addresses and its waiting callers. */
     private final class Name {
         private final String name;
 

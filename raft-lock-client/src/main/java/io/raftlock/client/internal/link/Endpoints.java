@@ -228,12 +228,11 @@ public final class Endpoints {
 
     /**
      * Replaces the learned nodes with the cluster's members. A client on another network may be
-     * unable to reach the members' own addresses, so these are preferred only if {@code reporter}
-     * is one of them. Otherwise the fronts are preferred.
+     * unable to reach the members' own addresses, so those addresses are preferred only if the client has just reached the reporting node at one of them. Otherwise the fronts are preferred.
      *
-     * @param reporter the address at which the client has reached the reporting node
+     * @param reporterAddress the address at which the client has reached the reporting node
      */
-    void learnMembers(List<Address> members, Address reporter) {
+    void learnMembers(List<Address> members, Address reporterAddress) {
         if (members.isEmpty()) {
             return;
         }
@@ -245,7 +244,7 @@ public final class Endpoints {
                 .map(member -> Objects.requireNonNullElseGet(find(member), () -> new Node(member)))
                 .toList()
                 .forEach(newNodes::add);
-        boolean areMembersPreferred = members.contains(reporter);
+        boolean areMembersPreferred = members.contains(reporterAddress);
         for (Node node : newNodes) {
             node.isMember = members.contains(node.address);
             node.isProbablyUnreachable = node.isMember != areMembersPreferred;
@@ -301,10 +300,10 @@ public final class Endpoints {
         }
     }
 
-    boolean failedWithin(Address address, long nanos, long nowNanos) {
+    boolean failedWithin(Address address, long periodNanos, long nowNanos) {
         Node node = find(address);
         Failure failure = node == null ? null : node.failure;
-        return failure != null && !failure.isReachable && nowNanos - failure.whenNanos < nanos;
+        return failure != null && !failure.isReachable && nowNanos - failure.whenNanos < periodNanos;
     }
 
     /** Describes the nodes and the last failure of each, for messages. Any thread. */

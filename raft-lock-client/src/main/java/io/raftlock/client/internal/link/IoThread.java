@@ -19,8 +19,7 @@ final class IoThread {
     private static final long STOP_SECONDS = 2;
 
     /**
-     * The longest sleep of an idle loop. The limit is needed because a wake-up can fail on a full
-     * heap, after which Netty considers the loop awake and never wakes it again.
+     * The maximum time for which an idle event loop sleeps. The limit is needed because a wake-up can fail when the heap is exhausted, after which Netty considers the loop awake and never wakes it again.
      */
     private static final long MAX_SLEEP_SECONDS = 1;
 
@@ -65,11 +64,11 @@ final class IoThread {
         return newThread;
     }
 
-    private static void joinUninterruptibly(Thread other) {
+    private static void joinUninterruptibly(Thread targetThread) {
         boolean isInterrupted = false;
-        while (other.isAlive()) {
+        while (targetThread.isAlive()) {
             try {
-                other.join();
+                targetThread.join();
             } catch (InterruptedException interrupted) {
                 isInterrupted = true;
             }

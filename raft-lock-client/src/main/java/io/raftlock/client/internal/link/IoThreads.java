@@ -26,23 +26,24 @@ public final class IoThreads {
     /** More open clients than this are probably a mistake, such as a new client for each call. */
     private static final int CLIENT_WARNING_THRESHOLD = 10;
 
-    private final int count;
+    private final int threadCount;
     private final List<IoThread> threads = new ArrayList<>();
     private int nextIndex;
     private int clientCount;
     private boolean hasWarned;
 
-    public IoThreads(int count) {
-        this.count = count;
+    public IoThreads(int threadCount) {
+        this.threadCount = threadCount;
     }
 
+    /** Returns the number of I/O threads to use for the given number of processors. */
     static int count(int processors) {
         return Math.max(1, Math.min(MAX_THREADS, processors / 2));
     }
 
     /** Registers a client, and returns the thread that it is assigned. */
     synchronized IoThread join() {
-        while (threads.size() < count) {
+        while (threads.size() < threadCount) {
             threads.add(new IoThread());
         }
         clientCount++;
@@ -52,7 +53,7 @@ public final class IoThreads {
                     "{} raft-lock clients are open in this application; one client serves any number of threads, so share one and close the others",
                     clientCount);
         }
-        nextIndex = (nextIndex + 1) % count;
+        nextIndex = (nextIndex + 1) % threadCount;
         return threads.get(nextIndex);
     }
 

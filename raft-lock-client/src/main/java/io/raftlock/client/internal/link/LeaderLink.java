@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
  * <p>If the leader stops responding, a {@link SuccessorWatch} watches for the next leader.
  *
  * <p>Behind a load balancer, the leader's advertised address may be unreachable. The link then
- * reconnects through the balancer until it reaches the leader, at the pace of {@link Redials}.
+ * reconnects through the balancer until it reaches the leader, with pauses determined by {@link Redials}.
  *
  * <p>Requests on a lost connection get no answer: the owner is told of the loss and sends them
  * again on the next connection. The same holds for requests that a node refuses because it is not
@@ -127,6 +127,7 @@ public final class LeaderLink {
          */
         void denied(Response.Refused refused);
 
+        /** Called when the node sends a message that is not the response to a request. */
         void pushed(Response response);
     }
 
@@ -387,19 +388,20 @@ public final class LeaderLink {
         }
     }
 
-    private void pause(long nanos, Runnable next) {
+    private void pause(long nanos, Runnable nextStep) {
         pauseTimer =
                 loop.schedule(
                         () -> {
                             pauseTimer = null;
-                            next.run();
+                            nextStep.run();
                         },
                         nanos);
     }
 
-    private boolean mayFollowHint(Address hint, Address from) {
+    /** Adds the reported leader to the known nodes, and returns whether to connect to it now. */
+    private boolean mayFollowHint(Address hint, Address reporterAddress) {
         endpoints.learn(hint);
-        return !hint.equals(from)
+        return !hint.equals(reporterAddress)
                 && hintsInARow < MAX_HINTS_IN_A_ROW
                 && lateAttempts.stream().noneMatch(lateAttempt -> lateAttempt.address.equals(hint))
                 && !endpoints.failedWithin(hint, AVOID_FAILED_NANOS, loop.nanoTime());
@@ -482,7 +484,7 @@ public final class LeaderLink {
         }
 
         /**
-         * Resends the requests, because the announced leader may be this very node, which the
+         * Makes the owner resend its requests on this connection, because the announced leader may be this very node, which the
          * client reached at a different address.
          */
         private void resendRequests() {
