@@ -32,6 +32,7 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
 
     /** The session that a request belongs to. */
     public interface Session {
+        /** Handles a response to the copy of the request that was sent at {@code sentNanos}. */
         void answered(NumberedRequest request, Response response, long sentNanos);
 
         /**
@@ -53,8 +54,8 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     }
 
     /**
-     * Starts the request on the loop. If the step throws, the request fails, so that its caller is
-     * not left waiting.
+     * Starts the request by running {@code step} on the client's event loop. If the step throws,
+     * the request fails, so that its caller is not left waiting.
      */
     public final void begin(SupervisedLoop loop, CallPromise<?> result, Runnable step) {
         loop.submit(result, this::onClientFailure, () -> runOrFail(step));
@@ -75,7 +76,10 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         }
     }
 
-    /** Adds the request to a session, which numbers it when it is sent. */
+    /**
+     * Binds the request to a session and resets it to unsent, so that it gets a new number when it
+     * is next sent.
+     */
     public final void join(Session newSession) {
         session = newSession;
         number = 0;

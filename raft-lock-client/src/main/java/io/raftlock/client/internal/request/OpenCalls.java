@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Limits and measures a client's <i>open calls</i>: the acquires that have no result yet. For use
- * by any thread.
+ * Limits the number of a client's <i>open calls</i>, which are the acquires that have no result
+ * yet, and records their metrics. This class is thread-safe.
  */
 public final class OpenCalls {
     /** The maximum number of pending acquires per client. */
@@ -30,7 +30,10 @@ public final class OpenCalls {
         return metrics;
     }
 
-    /** Counts a new call. Returns false if that exceeds the limit. */
+    /**
+     * Counts a new call, and returns whether the count is still within {@link #MAX}. The call is
+     * counted in either case.
+     */
     public boolean add(AcquireCall call) {
         if (isMeasured(call)) {
             call.markWaitStart(loop.nanoTime());
@@ -64,7 +67,7 @@ public final class OpenCalls {
         return metrics != ClientMetrics.NONE && !call.expectsLongWait();
     }
 
-    /** Starts measuring a hold. Must be called before its owner receives it. */
+    /** Starts recording metrics for a hold. Must be called before the owner receives the hold. */
     void measure(Hold hold) {
         if (metrics != ClientMetrics.NONE && hold.mode().kind() != LockMode.Kind.LATCH) {
             hold.measure(metrics);

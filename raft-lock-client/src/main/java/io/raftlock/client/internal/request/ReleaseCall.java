@@ -35,12 +35,15 @@ public final class ReleaseCall extends NumberedRequest {
         this.reservation = reservation;
     }
 
-    /** Returns a release for which no caller waits. */
+    /** Returns a release whose outcome is ignored, for a hold that the client itself gives up. */
     public static ReleaseCall unawaited(Hold hold) {
         return new ReleaseCall(hold, CallPromise.withCallback(() -> {}), null);
     }
 
-    /** Returns a release whose caller returns at once, and may follow it with an acquire. */
+    /**
+     * Returns a release whose caller does not wait for the response. The release may be delayed
+     * briefly, so that it is sent together with the next acquire.
+     */
     public static ReleaseCall async(Hold hold, CallPromise<Hold> promise) {
         ReleaseCall call = new ReleaseCall(hold, promise, null);
         call.isAsync = true;

@@ -3,8 +3,8 @@ package io.raftlock.client.internal.request;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether an async release <i>lingers</i>: is held back briefly, to be sent together with
- * the next acquire. Owned by the loop.
+ * Decides whether an async release should <i>linger</i>, that is, be delayed briefly so that it is
+ * sent together with the next acquire. Owned by the loop.
  *
  * <p>A release and an acquire share a log entry only if they are written together, but the loop
  * often runs before the caller has submitted the acquire. A release therefore lingers if each of
@@ -22,7 +22,7 @@ final class ReleasePacing {
 
     private int streak;
     private boolean awaitsAcquire;
-    private long releasedNanos;
+    private long lastReleaseNanos;
 
     /** Records a release, and returns whether it should linger. */
     boolean recordRelease(long nowNanos) {
@@ -30,7 +30,7 @@ final class ReleasePacing {
             streak = 0;
         }
         awaitsAcquire = true;
-        releasedNanos = nowNanos;
+        lastReleaseNanos = nowNanos;
         return streak == STREAK_TO_LINGER;
     }
 
@@ -43,7 +43,7 @@ final class ReleasePacing {
     void recordAcquire(long nowNanos) {
         awaitsAcquire = false;
         streak =
-                nowNanos - releasedNanos < LINGER_NANOS
+                nowNanos - lastReleaseNanos < LINGER_NANOS
                         ? Math.min(streak + 1, STREAK_TO_LINGER)
                         : 0;
     }

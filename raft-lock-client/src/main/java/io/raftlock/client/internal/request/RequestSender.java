@@ -35,7 +35,10 @@ public final class RequestSender {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int MAX_DOUBLINGS = 6;
 
-    /** How long to wait for a response before resending. Exceeds the timeout for a silent node. */
+    /**
+     * How long to wait for a response before resending the request. This is longer than the time
+     * after which a silent node is considered dead.
+     */
     private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Loop loop;
@@ -61,7 +64,10 @@ public final class RequestSender {
 
     private long lastNumber;
 
-    /** No request up to this number still needs a response. Sent as the acknowledgment. */
+    /**
+     * The number up to which no request still needs a response. Each request carries this number as
+     * an acknowledgment.
+     */
     private long answeredUpTo;
 
     /** The session that the connection is attached to, or null. */
@@ -143,8 +149,8 @@ public final class RequestSender {
     }
 
     /**
-     * Tells the cluster that a recalled cached lock is still in use. Needs no request number and no
-     * retry, because the cluster asks again.
+     * Tells the cluster that a recalled cached lock is still in use. The message is neither
+     * numbered nor retried, because the cluster repeats its recall.
      */
     public void reportInUse(LockName name) {
         if (session != null) {
@@ -175,7 +181,10 @@ public final class RequestSender {
         flushUnsent();
     }
 
-    /** Schedules a retry for a busy node, and records the reason in case the caller gives up. */
+    /**
+     * Schedules a retry of a request that a busy node has refused. The reason is recorded so that
+     * it can be reported if the caller gives up.
+     */
     public void retryBusy(NumberedRequest request, String reason) {
         link.busy(reason);
         retry(request);
@@ -206,7 +215,7 @@ public final class RequestSender {
         return number > answeredUpTo && number <= lastNumber ? inFlight[slot(number)] : null;
     }
 
-    /** Returns the requests that were sent but not answered, by number. */
+    /** Returns the requests that were sent but not answered, in order of their numbers. */
     public List<NumberedRequest> unanswered() {
         List<NumberedRequest> requests = new ArrayList<>();
         for (long number = answeredUpTo + 1; number <= lastNumber; number++) {
@@ -237,7 +246,7 @@ public final class RequestSender {
                                 request instanceof ReleaseCall || request instanceof CommandCall);
     }
 
-    /** Whether a detach has no answer yet. */
+    /** Whether a request to {@linkplain ReleaseCall detach a hold} has no answer yet. */
     public boolean isDetaching() {
         return pendingRequests()
                 .anyMatch(request -> request instanceof ReleaseCall call && call.isDetach());
@@ -307,7 +316,7 @@ public final class RequestSender {
             try {
                 link.send(request.toRequest(session, answeredUpTo), request);
             } catch (RuntimeException thrown) {
-                // The other requests, which are sent in the same loop iteration, are not affected.
+                // Fail only this request, so that the remaining ones are still sent.
                 request.failWithInternalError(thrown);
             }
         }

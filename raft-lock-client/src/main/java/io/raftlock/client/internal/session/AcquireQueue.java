@@ -42,14 +42,14 @@ final class AcquireQueue {
 
     /**
      * Returns the request numbers whose status the next keep-alive polls, in case a grant was lost
-     * in transit. If there are more than the limit, successive calls rotate through them.
+     * in transit. If there are more than the limit, successive polls rotate through them.
      */
     List<Long> nextNumbersToPoll(int limit) {
         int count = Math.min(calls.size(), limit);
         List<Long> numbers = new ArrayList<>(count);
-        Iterator<Long> oldest = calls.keySet().iterator();
+        Iterator<Long> pollingOrder = calls.keySet().iterator();
         while (numbers.size() < count) {
-            numbers.add(oldest.next());
+            numbers.add(pollingOrder.next());
         }
         if (count < calls.size()) {
             numbers.forEach(number -> calls.put(number, calls.remove(number)));

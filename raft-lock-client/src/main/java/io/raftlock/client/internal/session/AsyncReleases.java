@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  * release.
  */
 public final class AsyncReleases {
-    /** The limit beyond which releases become synchronous. */
+    /** The maximum number of outstanding async releases. Further releases are synchronous. */
     public static final int MAX_OUTSTANDING = 1_024;
 
     private static final ClientLog LOG = new ClientLog(AsyncReleases.class);
@@ -42,9 +42,9 @@ public final class AsyncReleases {
     /** The releases that have not ended, oldest first. */
     private final Set<Release> outstanding = new LinkedHashSet<>();
 
-    private final Map<Long, List<Hold>> byOwner = new HashMap<>();
+    private final Map<Long, List<Hold>> holdsByOwner = new HashMap<>();
 
-    /** The deferred step of each call, oldest first. */
+    /** The actions that are waiting for releases to end, keyed by their call, oldest first. */
     private final Map<Object, DeferredStep> deferredSteps = new LinkedHashMap<>();
 
     private long lastSequence;
@@ -61,7 +61,7 @@ public final class AsyncReleases {
     /**
      * Starts the release of a hold that its owner has ended. Any thread.
      *
-     * @param send runs on the loop
+     * @param send sends the release; called on the loop
      * @return false if too many releases are outstanding
      */
     public boolean tryStart(Hold hold, Consumer<ReleaseCall> send) {
@@ -89,7 +89,7 @@ public final class AsyncReleases {
         Hold hold = release.call.hold();
         release.sequence = ++lastSequence;
         outstanding.add(release);
-        byOwner.computeIfAbsent(hold.owner(), owner -> new ArrayList<>(1)).add(hold);
+        holdsByOwner.computeIfAbsent(hold.owner(), owner -> new ArrayList<>(1)).add(hold);
     }
 
     public boolean isEmpty() {
@@ -120,7 +120,7 @@ public final class AsyncReleases {
 
     /** Returns the owner's holds whose releases are outstanding. */
     List<Hold> holdsBeingReleasedBy(long owner) {
-        return isEmpty() ? List.of() : byOwner.getOrDefault(owner, List.of());
+        return isEmpty() ? List.of() : holdsByOwner.getOrDefault(owner, List.of());
     }
 
     /**
@@ -140,7 +140,7 @@ public final class AsyncReleases {
         deferredSteps.remove(call);
     }
 
-    /** Drops all deferred steps after an internal failure, which also fails their calls. */
+    /** Drops all deferred steps after an internal failure. Their calls are failed separately. */
     void dropDeferred() {
         deferredSteps.clear();
     }
@@ -152,7 +152,7 @@ public final class AsyncReleases {
         }
         release.hasEnded = true;
         outstanding.remove(release);
-        byOwner.computeIfPresent(
+        holdsByOwner.computeIfPresent(
                 hold.owner(),
                 (owner, holds) -> {
                     holds.remove(hold);

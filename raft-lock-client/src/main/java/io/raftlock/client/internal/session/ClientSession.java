@@ -36,7 +36,10 @@ import java.util.random.RandomGenerator;
 public final class ClientSession implements Lender, NumberedRequest.Session {
     private final Loop loop;
 
-    /** The loop's generation when this session was created. An internal failure ends both. */
+    /**
+     * The generation of the event loop in which this session was created. A generation lasts until
+     * the client suffers an internal failure, which also ends the session.
+     */
     private final SupervisedLoop.Generation generation;
 
     private final InternalLimits limits;
@@ -246,8 +249,8 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         }
         Hold hold = call.hold();
         if (hold.cached() != null && holds.evictAndGet(hold.number()) != hold) {
-            // This use of the cached lock is over. If the request were sent, the cluster would
-            // apply the new deadline to the next use.
+            // This hold on the cached lock has ended. If the request were sent, the cluster would
+            // apply the new deadline to the lock's next holder in this client.
             call.lost(Objects.requireNonNullElse(hold.lossReason(), LossReason.NO_LONGER_HELD));
             return;
         }
@@ -317,8 +320,8 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     }
 
     /**
-     * Whether nothing is held, and no release, command or {@linkplain #isReserving reservation} is
-     * awaiting its response.
+     * Whether the session has no uncached holds, and awaits no response to a release, a command or
+     * a request that {@linkplain #isReserving leaves a lock reserved}.
      */
     public boolean isIdle() {
         return holds.isEmpty() && !sender.isSettling() && !isReserving();
@@ -330,8 +333,8 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     }
 
     /**
-     * Extends the lease from the send time of a confirmed frame. This is safe because the session
-     * was still alive when the frame arrived.
+     * Renews the lease, counting from when the acknowledged request was sent. This is safe because
+     * the session was still alive at a later time, when that request reached the cluster.
      */
     void confirm(long sentNanos) {
         OpenState current = openState;
@@ -350,6 +353,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         holds.warnOfAbandoned();
     }
 
+    /** Handles a hold that has reached its deadline by this client's clock. */
     @Override
     public void holdEnded(Hold hold, LossReason reason) {
         holds.lapse(hold, reason);
@@ -394,7 +398,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         if (current != null) {
             current.lease.expire();
         }
-        // Otherwise a delayed retry would be sent on a later connection.
+        // Stop the sender, so that no scheduled retry is sent on a later connection.
         sender.detached();
         List<AcquireCall> queuedLocally = cache().queues().end();
         cache().evictAll();

@@ -18,7 +18,7 @@ final class ConnectionWatch {
     private final SessionEvents events;
     private final ClientMetrics metrics;
     private final long toleranceNanos;
-    private final Supplier<String> failures;
+    private final Supplier<String> failureSummary;
     private Loop.Timer timer = Loop.Timer.NONE;
     private boolean isServiceInterrupted;
     private boolean isProbing;
@@ -28,19 +28,19 @@ final class ConnectionWatch {
      * Creates a watch with no interruption in progress.
      *
      * @param toleranceNanos how long an interruption lasts before it is reported
-     * @param failures describes the nodes and the last failure of each
+     * @param failureSummary describes the nodes and the last failure of each
      */
     ConnectionWatch(
             Loop loop,
             SessionEvents events,
             ClientMetrics metrics,
             long toleranceNanos,
-            Supplier<String> failures) {
+            Supplier<String> failureSummary) {
         this.loop = loop;
         this.events = events;
         this.metrics = metrics;
         this.toleranceNanos = toleranceNanos;
-        this.failures = failures;
+        this.failureSummary = failureSummary;
     }
 
     /** Records that no leader serves the client. */
@@ -52,8 +52,8 @@ final class ConnectionWatch {
     }
 
     /**
-     * Probes for a leader when a node is connected but there is no session to reveal whether the
-     * node is the leader.
+     * Sends a ping to find out whether a leader is available. This is needed when the client is
+     * connected but has no session, and therefore no keep-alives for a leader to answer.
      *
      * @param sendQuery sends a query, and repeats it until a leader responds
      */
@@ -72,7 +72,7 @@ final class ConnectionWatch {
     private void reportDisconnected() {
         if (!events.isDisconnected()) {
             metrics.connected(false);
-            events.disconnected("no leader serves this client; tried " + failures.get());
+            events.disconnected("no leader serves this client; tried " + failureSummary.get());
         }
     }
 

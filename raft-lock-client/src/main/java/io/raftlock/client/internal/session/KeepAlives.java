@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 /** Sends the keep-alives of a session, more often while calls wait for locks. Owned by the loop. */
 final class KeepAlives {
     /**
-     * The normal rate. A session is reported as <i>suspect</i> (at risk of being lost) if it goes
-     * unconfirmed for a third of its TTL, so at a lower rate a single late keep-alive would make it
-     * suspect.
+     * The number of keep-alives per TTL while no acquire is queued. A session is reported as
+     * <i>suspect</i> (at risk of being lost) if it goes unconfirmed for a third of its TTL, so with
+     * fewer keep-alives a single late one would make the session suspect.
      */
     private static final int KEEP_ALIVES_PER_TTL = 4;
 
@@ -92,7 +92,7 @@ final class KeepAlives {
 
     /** Sends a keep-alive now, if the session is attached to a connection. */
     void send(ClientSession session) {
-        sendKeepAlive(session, session.nextNumbersToPoll(), keptAlive -> warnIfNeeded(session));
+        sendKeepAlive(session, session.nextNumbersToPoll(), keptAlive -> warnOfAbandonedHoldsAndLongWaits(session));
     }
 
     /**
@@ -105,8 +105,8 @@ final class KeepAlives {
                 session,
                 pages.get(0),
                 keptAlive -> {
-                    warnIfNeeded(session);
-                    checkHolds(session, keptAlive);
+                    warnOfAbandonedHoldsAndLongWaits(session);
+                    pollHoldsIfTruncated(session, keptAlive);
                 });
         sendPages(session, pages.subList(1, pages.size()));
     }
@@ -115,17 +115,18 @@ final class KeepAlives {
      * Polls the status of all holds if the response may have omitted a forced release. Unless asked
      * about a hold, the cluster reports only the most recent forced releases.
      */
-    private void checkHolds(ClientSession session, Response.KeptAlive keptAlive) {
+    private void pollHoldsIfTruncated(ClientSession session, Response.KeptAlive keptAlive) {
         if (keptAlive.gone().size() >= InternalLimits.FORCED_RELEASES_KEPT) {
             sendPages(session, session.limits().pages(session.heldNumbers()));
         }
     }
 
-    private void warnIfNeeded(ClientSession session) {
+    private void warnOfAbandonedHoldsAndLongWaits(ClientSession session) {
         session.warnOfAbandoned();
         session.id().ifPresent(id -> longWaits.check(id, session.waitingCalls()));
     }
 
+    /** Sends one keep-alive for each page of request numbers to poll. */
     private void sendPages(ClientSession session, List<List<Long>> pages) {
         pages.forEach(page -> sendKeepAlive(session, page, keptAlive -> {}));
     }

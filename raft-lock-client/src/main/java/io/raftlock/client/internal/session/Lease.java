@@ -4,9 +4,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The period for which the client may trust its session and holds, by this process's clock. Any
- * thread may query it. The first thread that finds the lease expired makes that final, so that no
- * thread sees it live again.
+ * The period for which the client may trust its session and holds, by this process's clock. This
+ * class is thread-safe. Expiry is permanent: once any thread has found the lease expired, no thread
+ * sees it as live again.
  */
 final class Lease {
     private static final long EXPIRED = Long.MIN_VALUE;
@@ -25,7 +25,7 @@ final class Lease {
      * Starts the lease of a newly opened session.
      *
      * @param ttlNanos how long the cluster keeps the session after it last heard from the client
-     * @param sentNanos when the frame that opened the session was sent
+     * @param sentNanos when the request that opened the session was sent
      */
     Lease(long ttlNanos, long sentNanos) {
         lengthNanos = ttlNanos - ttlNanos / DRIFT_DIVISOR - MARGIN_NANOS;
@@ -34,11 +34,11 @@ final class Lease {
     }
 
     boolean isLive(long nowNanos) {
-        for (long current = endNanos.get(); current != EXPIRED; current = endNanos.get()) {
-            if (nowNanos - current < 0) {
+        for (long currentEndNanos = endNanos.get(); currentEndNanos != EXPIRED; currentEndNanos = endNanos.get()) {
+            if (nowNanos - currentEndNanos < 0) {
                 return true;
             }
-            if (endNanos.compareAndSet(current, EXPIRED)) {
+            if (endNanos.compareAndSet(currentEndNanos, EXPIRED)) {
                 return false;
             }
         }
@@ -48,18 +48,18 @@ final class Lease {
     /**
      * Extends the lease, unless it has expired.
      *
-     * @param sentNanos when the frame that the cluster has confirmed was sent
+     * @param sentNanos the send time of the request that the cluster has acknowledged
      */
     void confirm(long nowNanos, long sentNanos) {
         if (!isLive(nowNanos)) {
             return;
         }
         long wanted = avoidSentinel(sentNanos + lengthNanos);
-        long current = endNanos.get();
-        while (current != EXPIRED
-                && wanted - current > 0
-                && !endNanos.compareAndSet(current, wanted)) {
-            current = endNanos.get();
+        long currentEndNanos = endNanos.get();
+        while (currentEndNanos != EXPIRED
+                && wanted - currentEndNanos > 0
+                && !endNanos.compareAndSet(currentEndNanos, wanted)) {
+            currentEndNanos = endNanos.get();
         }
     }
 
@@ -69,8 +69,8 @@ final class Lease {
 
     /** Returns the remaining time, or 0 if the lease has expired. */
     long leftNanos(long nowNanos) {
-        long current = endNanos.get();
-        return current == EXPIRED ? 0 : Math.max(0, current - nowNanos);
+        long currentEndNanos = endNanos.get();
+        return currentEndNanos == EXPIRED ? 0 : Math.max(0, currentEndNanos - nowNanos);
     }
 
     /**

@@ -54,7 +54,10 @@ final class LocalQueues {
         final Set<AcquireCall> calls = new LinkedHashSet<>();
         @Nullable AcquireCall proxy;
 
-        /** Whether the callers are known to wait for a holder, and not just for an answer. */
+        /**
+         * Whether the lock is known to be held. Until then, the callers may only be waiting for the
+         * response of the cluster.
+         */
         boolean isLockHeld;
 
         Queue(AcquireCall first) {
@@ -161,8 +164,8 @@ final class LocalQueues {
     }
 
     private void handOff(Queue queue, AcquireCall head, CachedLock lock) {
-        // Set first, so that from here on no other thread can take the lock from the cache, and
-        // each release is reported to the loop.
+        // Mark the lock as awaited before checking whether it is in use. From then on, no other
+        // thread can take it from the cache, and each release is reported to the loop.
         lock.setAwaited(true);
         boolean isInUse = lock.use() != null;
         if (isInUse) {
@@ -186,6 +189,7 @@ final class LocalQueues {
     private void deliver(Queue queue, Hold hold) {
         AcquireCall head = queue.head();
         if (head == null) {
+            // Every caller has given up, so remove the undelivered hold from the metrics.
             hold.forget();
         }
         if (head == null || !head.complete(Optional.of(hold))) {
@@ -222,7 +226,7 @@ final class LocalQueues {
      * cluster itself.
      */
     private void onProxySettled(Queue queue) {
-        Optional<Hold> hold = queue.proxy == null ? Optional.empty() : resultOf(queue.proxy);
+        Optional<Hold> hold = queue.proxy == null ? Optional.empty() : handleProxyResult(queue.proxy);
         queue.proxy = null;
         if (hold.isPresent()) {
             deliver(queue, hold.get());
@@ -237,7 +241,11 @@ final class LocalQueues {
         }
     }
 
-    private Optional<Hold> resultOf(AcquireCall proxy) {
+    /**
+     * Returns the proxy's hold, if any. Suspends local queueing if the cluster does not support
+     * proxies.
+     */
+    private Optional<Hold> handleProxyResult(AcquireCall proxy) {
         try {
             return proxy.promise().get();
         } catch (RuntimeException failure) {
@@ -266,7 +274,7 @@ final class LocalQueues {
         return waiters;
     }
 
-    /** Drops all queues after an internal failure, which also fails their calls. */
+    /** Drops all queues after an internal failure. Their calls are failed separately. */
     void abandon() {
         for (Queue queue : queues.values()) {
             if (queue.proxy != null) {

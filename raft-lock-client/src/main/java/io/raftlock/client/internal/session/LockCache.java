@@ -139,6 +139,7 @@ public final class LockCache implements CachedLock.Owner {
         return false;
     }
 
+    /** Requests more fencing tokens for the lock, if it is still cached. */
     @Override
     public void renew(CachedLock lock) {
         if (byNumber.containsKey(lock.granted().number())) {
@@ -157,14 +158,15 @@ public final class LockCache implements CachedLock.Owner {
      * Handles the cluster's request to return a lock that another client is waiting for. The lock
      * stays for a few more hand-offs if callers are queued locally, and is evicted otherwise.
      *
+     * @param number the request number of the acquire that obtained the lock
      * @return the hold that is using the lock, or null
      */
-    @Nullable Hold recall(long number, long sinceNanos) {
+    @Nullable Hold recall(long number, long recallStartNanos) {
         CachedLock lock = byNumber.get(number);
         if (lock == null || !queues.hasWaitersFor(lock.granted())) {
             return holds.evictAndGet(number);
         }
-        lock.recall(sinceNanos);
+        lock.recall(recallStartNanos);
         queues.advance(lock.granted().name());
         return byNumber.containsKey(number) ? lock.use() : holds.evictAndGet(number);
     }
@@ -244,6 +246,7 @@ public final class LockCache implements CachedLock.Owner {
         return byNumber.values().stream().map(CachedLock::use).filter(Objects::nonNull).toList();
     }
 
+    /** Returns the calls that are waiting for fencing tokens. */
     List<AcquireCall> waitingCalls() {
         return List.copyOf(tokenWaiters);
     }

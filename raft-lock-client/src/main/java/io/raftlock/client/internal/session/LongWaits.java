@@ -76,7 +76,7 @@ final class LongWaits {
         /**
          * Creates the pending warning for a call.
          *
-         * @param localCallsAhead how many calls of this client wait for the lock and came earlier
+         * @param localCallsAhead the number of this client's calls that are ahead in the queue
          */
         LongWait(AcquireCall call, long localCallsAhead, SessionId session) {
             this.call = call;
@@ -105,7 +105,7 @@ final class LongWaits {
                                                 describePosition(lock)
                                                         + "; "
                                                         + describeHolders(lock)));
-            } catch (LockRefusedException tooOld) {
+            } catch (LockRefusedException unsupportedQuery) {
                 // Older clusters do not support the details query, so ask only for the holder.
                 describeCalls.start(DescribeCalls.holder(call.name(), holder));
             }
@@ -153,7 +153,7 @@ final class LongWaits {
             }
             LockUser first = lock.holders().get(0);
             String time =
-                    first.heldFor().map(held -> " for %d s".formatted(held.toSeconds())).orElse("");
+                    first.heldFor().map(duration -> " for %d s".formatted(duration.toSeconds())).orElse("");
             String others =
                     lock.holderCount() == 1
                             ? ""

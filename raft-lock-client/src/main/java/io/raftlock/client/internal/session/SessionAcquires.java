@@ -79,8 +79,8 @@ final class SessionAcquires {
             return;
         }
         for (Hold lapsedHold : holds.lapsedHolds().conflictingWith(call)) {
-            // A cached lock is not released yet: its last user may be another owner, which needs
-            // time to stop.
+            // Do not release a cached lock yet: it may last have been used by another owner, which
+            // needs time to stop.
             if (lapsedHold.cached() == null) {
                 release(lapsedHold);
             }
@@ -89,9 +89,10 @@ final class SessionAcquires {
     }
 
     /**
-     * Sends the acquire right behind any async releases, so that they can share a log entry. If a
-     * release has to be resent, the cluster applies the acquire first. Where that order would do
-     * harm, the acquire is delayed, or is first sent without queueing.
+     * Sends the acquire without waiting for outstanding async releases, so that they can share a
+     * log entry. If a release has to be resent, however, the cluster may apply the acquire before
+     * it. Where such reordering would be harmful, the acquire either waits for the releases to
+     * finish, or is first sent as an attempt that does not join the lock's queue.
      */
     private void pipelineWithReleases(AcquireCall call) {
         boolean releasesAnotherLock = false;
@@ -105,8 +106,9 @@ final class SessionAcquires {
                 return;
             }
         }
-        // An owner that waits while it seems to hold a lock can look like part of a deadlock, which
-        // the cluster may resolve by refusing another client.
+        // Until the release is applied, the cluster sees the owner as holding the other lock. If
+        // the owner queued now, the cluster could detect a false deadlock and refuse another
+        // client's acquire to resolve it.
         boolean triesWithoutQueueing = releasesAnotherLock && !call.isTry();
         call.follow(asyncReleases.latestSequence(), triesWithoutQueueing);
         sender.submit(call);
@@ -197,7 +199,8 @@ final class SessionAcquires {
 
     /** Returns the acquires that are waiting for a lock or for the cluster. */
     List<AcquireCall> waitingCalls() {
-        // Locally queued calls come before their proxies, which end when the last call gives up.
+        // List locally queued calls before the proxy acquires that represent them in the cluster
+        // (see LocalQueues), because a proxy ends when the last of its calls gives up.
         List<AcquireCall> calls = holds.cache().queues().waitingCalls();
         calls.addAll(sender.acquires());
         calls.addAll(queue.calls());
@@ -269,7 +272,7 @@ final class SessionAcquires {
         if (code == ErrorCode.ALREADY_HELD) {
             holds.lapsedHolds().conflictingWith(call).forEach(this::release);
         }
-        if (mayBeCausedByLeftover(call, code)) {
+        if (mayBeCausedByAbandonedClaim(call, code)) {
             resubmit(call);
             return;
         }
@@ -299,7 +302,7 @@ final class SessionAcquires {
     }
 
     /** Whether the refusal may be due to an acquire or a hold that this client has given up. */
-    private boolean mayBeCausedByLeftover(AcquireCall call, ErrorCode code) {
+    private boolean mayBeCausedByAbandonedClaim(AcquireCall call, ErrorCode code) {
         if (code == ErrorCode.ALREADY_HELD) {
             return !holds.isHeldAlready(call)
                     && (hasPendingCancelOrRelease(call) || mayResubmit(call));
@@ -329,8 +332,8 @@ final class SessionAcquires {
     }
 
     /**
-     * Sends the acquire again after a pause, under a new number: the cancel or release of the
-     * owner's previous one has to arrive first.
+     * Sends the acquire again under a new number. A pause first gives the cluster time to apply the
+     * cancel or release of the owner's previous acquire.
      */
     private void resubmit(AcquireCall call) {
         if (prepareResubmission(call)) {
@@ -374,7 +377,7 @@ final class SessionAcquires {
         sender.settle(call);
     }
 
-    /** Returns the acquire with this number if it waits, or null. */
+    /** Returns the acquire with this number if it is queued or in flight, or null. */
     @Nullable AcquireCall find(long number) {
         AcquireCall call = queue.find(number);
         return call == null && sender.find(number) instanceof AcquireCall callInFlight
@@ -402,12 +405,12 @@ final class SessionAcquires {
         }
         // An acquire without a time limit is assumed to have been refused. One with a limit may
         // have been granted and then expired, so resubmitting it could grant one call twice.
-        boolean wasRefused = call.lock().maxHoldMillis() == 0;
+        boolean isPresumedRefused = call.lock().maxHoldMillis() == 0;
         if (call.lock().mode().kind() == LockMode.Kind.LATCH) {
             // Asking again would wait for a new latch of the same name.
             markEnded(call);
             call.fail(() -> Errors.latchEnded(call.name()));
-        } else if (wasRefused && mayResubmit(call)) {
+        } else if (isPresumedRefused && mayResubmit(call)) {
             // The cluster repeats its refusal, if that still applies.
             resubmit(call);
         } else {

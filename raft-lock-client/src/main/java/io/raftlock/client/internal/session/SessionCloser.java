@@ -66,13 +66,14 @@ final class SessionCloser {
     }
 
     /**
-     * Completes the releases and runs the task once all sessions are closed. Called when the client
-     * is closed.
+     * Arranges for the given releases to complete, and for the task to run, once all sessions are
+     * closed. Detaches among the releases fail at once. Called when the client is closed.
      */
     void finish(List<ReleaseCall> unansweredReleases, Runnable task) {
         for (ReleaseCall release : unansweredReleases) {
             if (release.isDetach()) {
-                // The end of the session frees the lock, unless the detach has arrived first.
+                // A detach should leave the lock reserved, but closing the session frees the lock
+                // unless the detach arrives first. Success therefore cannot be reported.
                 release.lost(LossReason.CLIENT_CLOSED);
             } else {
                 releases.add(release);
@@ -82,7 +83,7 @@ final class SessionCloser {
         finishIfAllClosed();
     }
 
-    /** Fails the unacknowledged releases with an unknown outcome. */
+    /** Fails the unacknowledged releases, reporting that their outcome is unknown. */
     void abandon() {
         for (ReleaseCall release : releases) {
             release.promise().fail(() -> Errors.releaseUnconfirmed(release.hold().name()));

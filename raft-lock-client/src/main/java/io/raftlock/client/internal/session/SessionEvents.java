@@ -21,8 +21,8 @@ public final class SessionEvents {
     private static final ClientLog LOG = new ClientLog(SessionEvents.class);
 
     /**
-     * The maximum number of events queued for a blocked listener. The loss of a session is never
-     * dropped.
+     * The maximum number of events queued for a blocked listener. Further events are dropped,
+     * except the <i>essential</i> ones, which report the loss of a session.
      */
     private static final int MAX_QUEUED_EVENTS = 1_000;
 
@@ -141,8 +141,7 @@ public final class SessionEvents {
             try {
                 event.accept(listener);
             } catch (Throwable thrown) {
-                // Throwable, because some languages throw checked exceptions without declaring
-                // them.
+                // Catch Throwable, because some JVM languages throw undeclared checked exceptions.
                 LOG.warn("a session listener threw an exception", thrown);
             }
         }

@@ -26,7 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A session's holds, and the estimate of the cluster clock for their deadlines. Owned by the loop.
+ * Tracks a session's holds, and converts their deadlines from the cluster clock to the local clock.
+ * Owned by the loop.
  */
 final class SessionHolds {
     private final Loop loop;
@@ -69,14 +70,15 @@ final class SessionHolds {
     }
 
     /**
-     * Checks a reported cluster time for a clock jump. Unlike a sample, the reported time may be
-     * arbitrarily old, as in a message pushed by the leader.
+     * Corrects the estimate of the cluster clock if the reported time shows that the clock has
+     * jumped ahead. Unlike {@link #sampleClock(long, long)}, this method accepts a time of any age,
+     * such as one in a message pushed by the leader.
      */
     void checkClock(long clockMillis) {
         deadlines.reached(clockMillis, loop.nanoTime());
     }
 
-    /** Creates the hold for a grant. It may already have expired. */
+    /** Creates the hold for a grant. The hold may already have expired. */
     Hold create(AcquireCall call, Response.Grant grant) {
         Long deadline =
                 grant.deadlineMillis() == 0
@@ -241,6 +243,7 @@ final class SessionHolds {
         return List.copyOf(holds.keySet());
     }
 
+    /** Warns about holds that the application can no longer release. */
     void warnOfAbandoned() {
         Hold.warnOfAbandoned(holds.values());
         Hold.warnOfAbandoned(cache.uses());

@@ -61,7 +61,10 @@ public final class SessionKeeper
      */
     private @Nullable ClientSession endingSession;
 
-    /** The router of acquires, which needs to know whether the cluster is available. */
+    /**
+     * Callbacks to the component that owns this keeper and routes acquires, and therefore needs to
+     * know whether the cluster is available. Not to be confused with the owner of a lock.
+     */
     public interface Owner {
         /**
          * Called when the client is <i>unserved</i>: it needs a leader and has none. May be called
@@ -217,7 +220,7 @@ public final class SessionKeeper
         }
     }
 
-    /** Asks about a lock, which needs no session. */
+    /** Sends a query about a lock. Queries do not need a session. */
     public void describe(DescribeCalls.DescribeCall<?> call) {
         if (closed) {
             call.promise().fail(Errors::closed);
@@ -409,8 +412,8 @@ public final class SessionKeeper
         }
         current.updates().pushed(response);
         if (response instanceof Response.Recall recall && recall.graceMillis() > 0) {
-            // The push may have been delayed. The keep-alive response bounds the remaining
-            // revocation grace period.
+            // The recall may have been delayed in transit. Send a keep-alive, whose response shows
+            // how much of the revocation grace period remains.
             keepAlives.send(current);
         }
     }
@@ -418,9 +421,9 @@ public final class SessionKeeper
     /**
      * Ends the session for good.
      *
-     * @param afterwards runs if and when the cluster acknowledges the close
+     * @param onClosed runs if and when the cluster acknowledges the close
      */
-    public void close(Runnable afterwards) {
+    public void close(Runnable onClosed) {
         closed = true;
 
         connectionWatch.close();
@@ -439,7 +442,7 @@ public final class SessionKeeper
             releases = leftovers.releases();
             closer.close(current, /* hasLeaseRunOut= */ false);
         }
-        closer.finish(releases, afterwards);
+        closer.finish(releases, onClosed);
     }
 
     /** Stops waiting for the cluster's acknowledgement, and closes the connection. */
