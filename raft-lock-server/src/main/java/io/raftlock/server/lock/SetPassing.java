@@ -73,8 +73,8 @@ final class SetPassing {
     }
 
     /**
-     * Tries to let a Redis transaction bypass the set that is waiting for a free lock, and returns
-     * whether it may.
+     * Tries to let a Redis transaction bypass the set that heads the queue of a free lock. Returns
+     * true if the transaction may acquire the lock.
      */
     boolean tryBypass(LogPosition at, Request.Transact request, LockName name) {
         Lock lock = locks.find(name);
@@ -150,8 +150,9 @@ final class SetPassing {
     /**
      * Returns the waiters in the claim's wait-for graph that are blocked only by sets.
      *
-     * <p>The first element is chosen pseudo-randomly from the log position, because in a fixed
-     * order callers could take turns forever. Three times out of four it is chosen among the newest
+     * <p>The first element is chosen pseudo-randomly from the log position, because with a fixed
+     * order the same callers could take turns bypassing the set forever. Three times out of four it
+     * is chosen among the newest
      * waiters. Those are more likely to hold a lock, as callers that hold nothing have usually
      * waited longer.
      */
@@ -183,7 +184,10 @@ final class SetPassing {
         return candidates;
     }
 
-    /** Decides whether the claim bypasses the sets ahead of it, and if so updates their state. */
+    /**
+     * Decides whether the claim bypasses the sets ahead of it, and if so records the bypass in each
+     * set's {@link SetPass}.
+     */
     private boolean tryBypass(LogPosition at, Claim claim, WorkBudget.Search search) {
         if (!rules.bypassesSetsByCaller()) {
             return legacy.tryBypass(at, claim, search);

@@ -12,7 +12,8 @@ import java.util.stream.IntStream;
 
 /**
  * Limits how often requests may bypass a waiting lock set (a request for several locks at once).
- * {@link SetPassing} considers a request if its session holds a lock that the set is waiting for.
+ * {@link SetPassing} considers a request for a bypass if the request's session holds a lock that
+ * the set is waiting for.
  * But that lock may be held by a different caller in the session, so unlimited bypasses could
  * starve the set. Owned by the state machine.
  *
@@ -86,13 +87,13 @@ final class SetRounds {
         SetPass round = locks.setPasses().of(set);
         if (round == null || round.roundToken() != PAUSED) {
             long previousPauseMillis = round == null ? 0 : round.pauseMillis();
-            long workedMillis = round == null ? 0 : clockMillis - round.lastPassMillis();
+            long activeMillis = round == null ? 0 : clockMillis - round.lastPassMillis();
             long pauseMillis =
                     Math.max(
                             FIRST_PAUSE_MILLIS,
                             previousPauseMillis
                                     + MIN_GROWTH_MILLIS
-                                    + Math.min(previousPauseMillis, workedMillis));
+                                    + Math.min(previousPauseMillis, activeMillis));
             round =
                     new SetPass(
                             set.session(),
@@ -107,7 +108,7 @@ final class SetRounds {
     }
 
     /**
-     * Called before a hold ends. If the hold has lasted into a pause, its caller was still working,
+     * Called before a hold ends. If the hold has lasted into a pause, its caller was still active,
      * so the pause is extended.
      */
     void beforeHoldEnds(Claim claim, long clockMillis) {
@@ -122,7 +123,7 @@ final class SetRounds {
                     && pause != null
                     && pause.roundToken() == PAUSED
                     && hold.sinceMillis() <= pause.lastPassMillis()) {
-                long workedMillis =
+                long activeMillis =
                         Math.min(pause.pauseMillis(), clockMillis - pause.lastPassMillis());
                 locks.setPasses()
                         .put(
@@ -131,7 +132,7 @@ final class SetRounds {
                                         set.number(),
                                         PAUSED,
                                         pause.passedLocks(),
-                                        pause.pauseMillis() + workedMillis / set.lockCount(),
+                                        pause.pauseMillis() + activeMillis / set.lockCount(),
                                         pause.lastPassMillis()));
             }
         }
@@ -167,18 +168,18 @@ final class SetRounds {
         List<LockName> names = set.names();
         LockName firstRequested =
                 IntStream.range(0, names.size())
-                        .filter(at -> (requestedLocks & (1 << at)) != 0)
+                        .filter(index -> (requestedLocks & (1 << index)) != 0)
                         .mapToObj(names::get)
                         .min(Comparator.naturalOrder())
                         .orElseThrow();
-        for (int at = 0; at < names.size(); at++) {
-            Lock lock = locks.get(names.get(at));
+        for (int index = 0; index < names.size(); index++) {
+            Lock lock = locks.get(names.get(index));
             Grant hold = lock.oldestGrant();
-            boolean isInOrder =
-                    (round.passedLocks() & (1 << at)) == 0
+            boolean isInNameOrder =
+                    (round.passedLocks() & (1 << index)) == 0
                             && lock.name().compareTo(firstRequested) < 0;
             if (!set.equals(lock.head())
-                    || (hold != null && (keepsRoundOpen(round, hold, isNewRequest) || isInOrder))) {
+                    || (hold != null && (keepsRoundOpen(round, hold, isNewRequest) || isInNameOrder))) {
                 return true;
             }
         }

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
  * The holds of a read-write lock, semaphore or latch in log order, and any pending upgrade from
  * read to write.
  *
- * <p>Shared with snapshots and copied on write like a {@link FairQueue}: mutators return the
- * instance to use from then on.
+ * <p>Like a {@link FairQueue}, an instance is shared with snapshots and copied on write. Each
+ * snapshot ends a <i>generation</i>, and only the holds of the current generation may be modified.
+ * Mutators therefore return the instance to use from then on.
  */
 final class SharedHolds {
     private final LockMode.Kind kind;

@@ -46,8 +46,8 @@ public record Snapshot(
     public static final int RECALLS_FORMAT = 5;
 
     /**
-     * The format that added Redis keys and the lifetimes and deletion of latches and resized
-     * semaphores, and changed several {@link Rules rules}.
+     * The format that added Redis keys, and allowed latches and resized semaphores to expire or be
+     * deleted. It also changed several {@link Rules rules}.
      */
     public static final int LIFETIMES_FORMAT = 6;
 
@@ -98,7 +98,9 @@ public record Snapshot(
                 locks);
     }
 
-    /** Creates a snapshot without deferred work, of a cluster that has never served a key. */
+    /**
+     * Creates a snapshot of a cluster that has no deferred work and has never served a Redis key.
+     */
     public Snapshot(
             long appliedIndex,
             long clockMillis,

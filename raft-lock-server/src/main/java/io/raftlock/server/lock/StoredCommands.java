@@ -70,6 +70,10 @@ final class StoredCommands {
                 : tableFull("resized semaphores");
     }
 
+    /**
+     * Sets the total number of permits of a semaphore that is in use, and grants or refuses the
+     * affected waiters. For {@code isInherited}, see {@link LockRecord#inheritedLimit}.
+     */
     private void setPermits(LogPosition at, LockName name, int permits, boolean isInherited) {
         Lock lock = locks.find(name);
         if (lock == null || lock.kind() != LockMode.Kind.SEMAPHORE) {
@@ -129,7 +133,8 @@ final class StoredCommands {
             store(session, countDown, oldLatch, remaining);
         }
         if (remaining == 0) {
-            // An open latch is a lock with enough permits for all its waiters.
+            // A latch opens when its count reaches zero. An open latch is represented as a lock
+            // with enough permits for all its waiters.
             locks.resize(name, LockMode.MAX_PERMITS, false);
             claims.admitWaiters(at, name);
         }

@@ -78,7 +78,7 @@ final class StoredIndex {
         return counts.getOrDefault(kind, 0);
     }
 
-    /** Returns the entries of each name after this one, in the order of the names. */
+    /** Returns the entries whose names sort after the given name, grouped and ordered by name. */
     Collection<List<StoredEntry>> after(String name) {
         return byName.tailMap(name, false).values();
     }

@@ -19,7 +19,7 @@ final class TableShares {
 
     void add(String client, int delta) {
         if (delta == 0) {
-            return; // An entry for a client without a share would never be removed.
+            return; // Otherwise merge() could insert a zero count that is never removed.
         }
         total += delta;
         byClient.merge(

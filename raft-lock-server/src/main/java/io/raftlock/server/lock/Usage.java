@@ -28,7 +28,8 @@ final class Usage {
     }
 
     /**
-     * Returns the amount; 0 for resources that the leader counts outside the state machine, such as
+     * Returns how much of the resource is in use. The result is 0 for resources that the leader
+     * counts outside the state machine, such as
      * connections.
      */
     int of(Quota.Resource resource) {

@@ -7,7 +7,8 @@ import java.util.List;
 /**
  * A user and its rights.
  *
- * @param id the position of the command that set the secret. Sessions refer to their user by this
+ * @param id the log position of the command that set the secret. Sessions refer to their user by
+ * this
  *     id, so no session outlives the secret with which it was opened
  * @param secretHash empty for a user who authenticates with a certificate
  * @param rights the rights in the order in which they were granted
@@ -16,7 +17,8 @@ public record User(long id, String name, String secretHash, List<Right> rights) 
     private static final String ANYONE_NAME = "anyone";
 
     /**
-     * The user for unauthenticated clients. Its rights apply to everyone while there are no users.
+     * The user for unauthenticated clients. Its rights apply to every client as long as no other
+     * user exists.
      */
     public static final User ANYONE =
             new User(0, ANYONE_NAME, "", List.of(new Right(Right.Action.ACQUIRE, "")));

@@ -39,8 +39,8 @@ final class WaitWalk {
         /** The owner's requests, and all later requests of the same session. */
         SESSION,
         /**
-         * Like {@link #SESSION}; for a Redis key, all requests that its creator makes through the
-         * Redis port.
+         * The same requests as {@link #SESSION}. If the hold is a Redis key, which has no session,
+         * all requests that the key's creator makes through the Redis port.
          */
         CLIENT
     }
@@ -133,7 +133,7 @@ final class WaitWalk {
 
     private void follow(Grant hold) {
         if (hold.isReservation()) {
-            followKey(hold.keyCreator());
+            enqueueKeyCreator(hold.keyCreator());
             return;
         }
         Claim holderWait = sessions.blockedOwners().waitOfHolder(hold);
@@ -157,7 +157,7 @@ final class WaitWalk {
         }
     }
 
-    private void followKey(@Nullable String creator) {
+    private void enqueueKeyCreator(@Nullable String creator) {
         if (scope == Scope.CLIENT && creator != null && visitedKeyCreators.add(creator)) {
             unfollowedKeyCreators.add(creator);
         }

@@ -62,7 +62,8 @@ final class Waits {
                 session.ownerHoldsAnyLock(claim) || !claim.cachedHoldsInUse().isEmpty();
         BlockedOwners blocked = sessions.blockedOwners();
         List<Deadlocks.Link> cycle = List.of();
-        // The current search assumes that lock sets can be bypassed, which older formats forbid.
+        // Deadlocks.findCycle assumes that lock sets can be bypassed. Older log formats forbid
+        // bypasses, so they need the legacy search.
         if (rules.letsHoldersBypassSets()) {
             if (holdsAnything) {
                 cycle = Deadlocks.findCycle(claim, locks, blocked, budget.search());

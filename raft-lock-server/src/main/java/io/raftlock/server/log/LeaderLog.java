@@ -31,9 +31,9 @@ public interface LeaderLog {
     int formatOfAll();
 
     /**
-     * Returns the newest format that no member holds back: {@link #formatOfAll}, capped at the
-     * lowest {@code hold-format} setting of any member. The leader raises the format this far
-     * automatically; going further takes the {@code finalize-upgrade} command.
+     * Returns the newest format to which the leader may upgrade the cluster automatically. This is
+     * {@link #formatOfAll}, capped at the lowest {@code hold-format} setting of any member.
+     * Upgrading further requires the {@code finalize-upgrade} command.
      */
     default int unheldFormatOfAll() {
         return formatOfAll();

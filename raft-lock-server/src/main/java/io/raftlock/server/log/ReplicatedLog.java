@@ -38,8 +38,8 @@ public interface ReplicatedLog extends LeaderLog {
     }
 
     /**
-     * Returns the Raft addresses of the members in the log, as {@code host:port}, in order; empty
-     * before startup. May block while the engine writes.
+     * Returns the Raft addresses ({@code host:port}) of the members that the log records, in order.
+     * The list is empty before startup. May block while the engine writes.
      */
     List<String> memberAddresses();
 }

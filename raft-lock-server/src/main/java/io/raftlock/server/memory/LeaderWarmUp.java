@@ -107,6 +107,7 @@ public final class LeaderWarmUp {
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
             task.run();
         }
+        // Run the service's work that is due, and ignore the returned delay until more is due.
         long unused = service.turn(nowNanos);
     }
 }

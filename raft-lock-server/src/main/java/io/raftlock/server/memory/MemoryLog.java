@@ -25,7 +25,8 @@ import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The log of a single-member cluster, which keeps the state but no entries. Owned by one thread, to
+ * The in-memory log of a single-member cluster. It applies each entry to the state machine and then
+ * discards the entry. Owned by one thread, to
  * which other threads post their proposals. Any thread may read the state.
  */
 public final class MemoryLog implements ReplicatedLog {

@@ -16,8 +16,9 @@ public record Activity(
         String version, long nowMillis, SortedMap<String, Boolean> peers, List<Sample> samples) {
 
     /**
-     * The state at one instant, and the activity since the previous sample. A latency is null if no
-     * such event occurred.
+     * The state at one instant, and the activity since the previous sample. The latencies are the
+     * durations of acquires, holds, commits and log syncs. Each is null if no event of its kind
+     * occurred in the interval.
      */
     public record Sample(
             long timeMillis,

@@ -353,21 +353,22 @@ public final class ServerMetrics implements AutoCloseable {
     }
 
     /**
-     * Counts the outcomes and notices of an entry. A cancel that names no acquire counts as done,
-     * and a transaction that acquires a key counts as a grant.
+     * Counts the outcomes and notices of an entry. A cancel request that refers to no acquire is
+     * counted as {@code DONE}, and a transaction that creates a Redis key as {@code GRANTED}.
      */
     public void applied(Entry entry, Applied applied) {
         List<Outcome> outcomesToCount = new ArrayList<>(applied.outcomes());
         for (int i = 0; i < outcomesToCount.size(); i++) {
-            // A cancel that names no acquire only uses up its own request number. One is sent, for
-            // example, when an HTTP caller fetches its grant.
+            // A cancel request that refers to no acquire only consumes its own request number. Such
+            // a request is sent, for example, when an HTTP caller fetches its grant.
             if (outcomesToCount.get(i) instanceof Outcome.Cancelled
                     && !(entry.commands().get(i).request() instanceof Request.CancelAcquire cancel
                             && cancel.acquireNumber() != 0)) {
                 outcomesToCount.set(i, new Outcome.Done());
             } else if (outcomesToCount.get(i) instanceof Outcome.Transacted transacted
                     && transacted.result().hasTaken()) {
-                // The transaction created a Redis key. Only the kind of outcome is counted.
+                // The transaction created a Redis key. The zeros are placeholders, because only the
+                // kind of outcome is counted.
                 outcomesToCount.set(i, new Outcome.Granted(0, 0));
             }
         }
