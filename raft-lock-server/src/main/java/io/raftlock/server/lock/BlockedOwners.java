@@ -101,7 +101,7 @@ final class BlockedOwners {
             }
         } else {
             Iterator<Owner> owners = blockedHolders.iterator();
-            for (int at = 0; at < maxSteps && owners.hasNext() && search.step(); at++) {
+            for (int scannedCount = 0; scannedCount < maxSteps && owners.hasNext() && search.step(); scannedCount++) {
                 Owner owner = owners.next();
                 if (!owner.equals(requester)) {
                     holds.addAll(lock.grantsOf(owner));
@@ -123,7 +123,7 @@ final class BlockedOwners {
 
     /** Returns the owner's untimed wait, or null if the owner is not blocked. */
     @Nullable Claim waitOf(Owner owner) {
-        // Any older wait of this owner was abandoned, and its cancel has not arrived yet.
+        // Any older wait of this owner was abandoned, and its cancellation has not arrived yet.
         Map.Entry<Wait, Claim> last = waits.floorEntry(new Wait(owner, Long.MAX_VALUE));
         return last != null && last.getKey().owner().equals(owner) ? last.getValue() : null;
     }

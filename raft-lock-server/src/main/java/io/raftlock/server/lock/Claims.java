@@ -92,6 +92,7 @@ final class Claims {
         awaited.forEach(name -> admitWaiters(at, name));
     }
 
+    /** Ends the session's waits, and adds the names of their locks to {@code awaited}. */
     private void endWaits(Session session, Set<LockName> awaited) {
         for (Claim claim : session.waits()) {
             stopWaiting(session, claim);
@@ -182,7 +183,7 @@ final class Claims {
         releaseAndAdmit(at, reservation.claim());
     }
 
-    /** Ends a Redis key that its holder deletes. */
+    /** Ends the hold of a Redis key that is being deleted. */
     void endKey(LogPosition at, Grant key) {
         if (key.sinceMillis() != 0) {
             heldMillis.add(clockMillis - key.sinceMillis());
@@ -203,7 +204,8 @@ final class Claims {
                     .put(new Recall(number, hold.token(), forcedRecall.graceEndMillis(), true));
             // A late retry must not report a grant once the next owner has the lock.
             session.requests().update(number, new Outcome.Refused(ErrorCode.CANCELLED));
-            // Notify before the next grant, because version 1 clients receive no recalls.
+            // Clients of protocol version 1 receive no recalls, so tell the holder that its hold
+            // has ended before the lock is granted again.
             notices.add(new Notice.HoldEnded(session.id(), number, hold.token(), EndReason.FORCED));
         }
         // The lock may stay reserved until its minimum hold time ends, because ExtendHold can set
@@ -334,6 +336,10 @@ final class Claims {
         return grant;
     }
 
+    /**
+     * Creates and reports a hold for the claim. The caller must add it to the lock table and to the
+     * session.
+     */
     Grant grant(LogPosition at, Claim claim) {
         long deadlineMillis =
                 claim.lock().maxHoldMillis() == 0 ? 0 : clockMillis + claim.lock().maxHoldMillis();

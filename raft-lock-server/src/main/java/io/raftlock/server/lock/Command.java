@@ -79,8 +79,9 @@ public sealed interface Command {
     /**
      * Records that all members can read this format of entries and snapshots.
      *
-     * <p>The state keeps one format number for the whole cluster. No decision needs a number per
-     * member, and recording those would require a command that older versions cannot read.
+     * <p>The state keeps one format number for the whole cluster. The format of each member is not
+     * recorded, because no decision depends on it, and recording it would require a command that
+     * older versions cannot read.
      */
     record RaiseFormat(int format) implements Command {}
 
@@ -314,7 +315,10 @@ public sealed interface Command {
         return kind().format();
     }
 
-    /** The kinds of command, each with its code, its first format and its record. */
+    /**
+     * The kinds of command, each with its code in the log, the format that introduced it, and the
+     * record class that holds its data.
+     */
     enum Kind {
         OPEN_SESSION(1, 1, OpenSession.class),
         CLOSE_SESSION(2, 1, CloseSession.class),
@@ -343,7 +347,10 @@ public sealed interface Command {
         RENEW_TOKENS(22, Snapshot.RECALLS_FORMAT, Request.RenewTokens.class),
         FORCE_RELEASE(23, Snapshot.RECALLS_FORMAT, ForceRelease.class),
         SET_QUOTA(24, Snapshot.RECALLS_FORMAT, SetQuota.class),
-        /** An acquire of more permits than its client declares for the semaphore. */
+        /**
+         * An acquire that requests more permits than the total that its client declares for the
+         * semaphore.
+         */
         ACQUIRE_ABOVE_DECLARED(25, Snapshot.LIFETIMES_FORMAT, Request.Acquire.class),
         RESIZE_WITH_LIFETIME(26, Snapshot.LIFETIMES_FORMAT, Request.ResizeWithLifetime.class),
         COUNT_DOWN_WITH_LIFETIME(

@@ -21,8 +21,9 @@ import java.util.Set;
  * ignored, because they end on their own. A cached lock counts only while a waiting owner has
  * declared it to be in use.
  *
- * <p>The search follows only holders that are themselves waiting, and never walks a queue. Earlier
- * waiters for a shared lock wait for the same holders, so only their largest request matters. Lock
+ * <p>The search follows only holders that are themselves waiting, and never walks a queue. All
+ * waiters for a shared lock wait for the same holders, so of the requests ahead in the queue, only
+ * the largest matters. Lock
  * sets ahead in the queue of a mutex do not matter at all, because they can be bypassed: see {@link
  * SetPassing}.
  */
@@ -105,8 +106,8 @@ final class Deadlocks {
      * false one.
      */
     private void buildGraph() {
-        for (int at = 0; at < waiters.size(); at++) {
-            for (LockName name : waiters.get(at).wait.names()) {
+        for (int index = 0; index < waiters.size(); index++) {
+            for (LockName name : waiters.get(index).wait.names()) {
                 if (!search.step()) {
                     return;
                 }
@@ -154,8 +155,8 @@ final class Deadlocks {
         boolean hasChanged = true;
         while (hasChanged && requester.isStuck) {
             hasChanged = false;
-            for (int at = waiters.size() - 1; at >= 0; at--) {
-                Waiter waiter = waiters.get(at);
+            for (int index = waiters.size() - 1; index >= 0; index--) {
+                Waiter waiter = waiters.get(index);
                 if (!search.step()) {
                     return false;
                 }
@@ -224,14 +225,15 @@ final class Deadlocks {
             Path path = frontier.remove();
             if (path.end == requester && path.link != null) {
                 ArrayDeque<Link> links = new ArrayDeque<>();
-                for (Path at = path; at != null && at.link != null; at = at.previous) {
-                    links.addFirst(at.link);
+                for (Path current = path; current != null && current.link != null; current = current.previous) {
+                    links.addFirst(current.link);
                 }
                 return List.copyOf(links);
             }
             for (LockName name : path.end.wait.names()) {
                 AwaitedLock lock = awaitedLocks.get(name);
-                // The path back from an upgrade can lead through its own lock again.
+                // The requester's locks are not marked as visited, because if it is upgrading a
+                // read hold, the cycle can pass through the same lock again.
                 if (lock == null || (path.end != requester && !visitedLocks.add(name))) {
                     continue;
                 }

@@ -22,6 +22,7 @@ final class FairQueue {
     /** The waiters that request more than one permit; null until there has been one. */
     private @Nullable LargeRequests largeRequests;
 
+    /** The sequence number of the most recently added waiter. */
     private long lastPlace;
 
     /** The number of waiters that are lock sets. */
@@ -43,6 +44,7 @@ final class FairQueue {
         setCount = older.setCount;
     }
 
+    /** Returns this queue if it belongs to the current generation, or else a copy that does. */
     private FairQueue writableIn(long current) {
         return current == generation ? this : new FairQueue(current, this);
     }
@@ -101,8 +103,8 @@ final class FairQueue {
 
     /** Returns the first waiter, or null if there is none. */
     @Nullable Claim head() {
-        Iterator<Place> inOrder = waiters.values().iterator();
-        return inOrder.hasNext() ? inOrder.next().claim() : null;
+        Iterator<Place> iterator = waiters.values().iterator();
+        return iterator.hasNext() ? iterator.next().claim() : null;
     }
 
     List<Claim> first(int maxCount) {

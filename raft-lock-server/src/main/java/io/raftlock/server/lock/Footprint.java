@@ -72,11 +72,14 @@ final class Footprint {
         return CLIENT_BYTES + ofText(name);
     }
 
-    /** Returns the size of a session without its claims, answers and recalls. */
+    /**
+     * Returns the size of a session without its claims, recalls and {@linkplain #ofAnswer answers}.
+     */
     static long ofSession(ClientMetadata client) {
         return SESSION_BYTES + ofText(client.name()) + ofText(client.host());
     }
 
+    /** Returns the size of an answer: a request's outcome that a session keeps for retries. */
     static long ofAnswer(Outcome outcome) {
         if (outcome instanceof Outcome.Transacted transacted) {
             long total = ANSWER_BYTES + RESULT_BYTES;
@@ -172,8 +175,8 @@ final class Footprint {
      */
     private static long ofText(String text) {
         long length = text.length();
-        for (int at = 0; at < text.length(); at++) {
-            if (text.charAt(at) > 0xFF) {
+        for (int index = 0; index < text.length(); index++) {
+            if (text.charAt(index) > 0xFF) {
                 length *= 2;
                 break;
             }

@@ -25,8 +25,9 @@ final class Format6Migration {
                 waits.refuseOversized(name);
                 claims.admitWaiters(at, name);
             } else if (lock.kind() == LockMode.Kind.LATCH && !latches.isOpen(name)) {
-                // Older formats could evict an open latch while it was held, which left its lock
-                // with permits. Remove them, so that new requests wait for the latch to open.
+                // Older formats could evict a latch that had reached zero while its lock was still
+                // held, which left the lock with permits. Remove those permits, so that new
+                // requests wait until the latch reaches zero again.
                 locks.resize(name, 0, false);
             }
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * unavailable without a session. A session <i>takes up</i> a reservation by replacing it with a
  * hold of its own.
  *
- * @param token the fencing token: the position of the grant in the log
+ * @param token the fencing token, derived from the position of the grant in the log
  * @param sinceMillis when the hold began on the cluster clock; 0 if it is unknown
  * @param deadlineMillis the cluster time from which the leader may end the hold; 0 for never
  * @param spare the tokens most recently issued to the client for reacquiring a cached lock

@@ -14,7 +14,7 @@ final class HoldDeadlines {
         }
     }
 
-    private final TreeSet<Deadline> inOrder = new TreeSet<>(HoldDeadlines::compare);
+    private final TreeSet<Deadline> deadlines = new TreeSet<>(HoldDeadlines::compare);
 
     private static int compare(Deadline one, Deadline other) {
         int order = Long.compare(one.atMillis, other.atMillis);
@@ -25,27 +25,28 @@ final class HoldDeadlines {
     }
 
     boolean isEmpty() {
-        return inOrder.isEmpty();
+        return deadlines.isEmpty();
     }
 
     boolean hasOverdue(long clockMillis) {
-        return !inOrder.isEmpty() && inOrder.first().atMillis() <= clockMillis;
+        return !deadlines.isEmpty() && deadlines.first().atMillis() <= clockMillis;
     }
 
     void add(Grant grant) {
         if (grant.hasDeadline()) {
-            inOrder.add(deadline(grant));
+            deadlines.add(deadline(grant));
         }
     }
 
     void remove(Grant grant) {
         if (grant.hasDeadline()) {
-            Invariant.check(inOrder.remove(deadline(grant)), "a hold's deadline must be indexed");
+            Invariant.check(deadlines.remove(deadline(grant)), "a hold's deadline must be indexed");
         }
     }
 
+    /** Returns up to {@code limit} commands that expire overdue holds, earliest deadline first. */
     List<Command.ExpireHold> overdueExpiries(long clockMillis, int limit) {
-        return inOrder.stream()
+        return deadlines.stream()
                 .takeWhile(deadline -> deadline.atMillis() <= clockMillis)
                 // Limit before distinct() to bound the work: many holds can share a token.
                 .limit(limit)

@@ -21,8 +21,8 @@ import java.util.TreeMap;
  */
 public final class HoldReports {
     /**
-     * The maximum number of pending forced releases to track. Beyond this limit, the entry for the
-     * oldest hold is dropped.
+     * The maximum number of pending forced releases to track. Beyond this limit, the forced release
+     * of the oldest hold is forgotten.
      */
     private static final int MAX_FORCED_RELEASES = 1_024;
 
@@ -93,8 +93,8 @@ public final class HoldReports {
         return lengths;
     }
 
-    void beginEntry(long at, long nowMillis) {
-        entryPosition = at;
+    void beginEntry(long newPosition, long nowMillis) {
+        entryPosition = newPosition;
         clockMillis = nowMillis;
         ordinal = 0;
     }
@@ -105,9 +105,9 @@ public final class HoldReports {
         hasClientGivenUp = false;
     }
 
-    void endEntry(long at) {
-        observer.entryApplied(position, at, clockMillis);
-        position = at;
+    void endEntry(long newPosition) {
+        observer.entryApplied(position, newPosition, clockMillis);
+        position = newPosition;
     }
 
     /** Records who sent the current command, and why. */

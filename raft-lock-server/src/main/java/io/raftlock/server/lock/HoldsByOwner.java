@@ -9,8 +9,9 @@ import java.util.TreeSet;
 /**
  * Tracks whether an owner within a session holds any lock. Owned by the state machine.
  *
- * <p>This is checked only when a request has to wait, whereas every grant and release would have to
- * update an index. The holds are therefore scanned, and indexed only while the session has many.
+ * <p>Lookups happen only when a request has to wait, whereas an index has to be updated on every
+ * grant and release. Lookups therefore scan the holds, and an index is kept only while the session
+ * has many holds.
  */
 final class HoldsByOwner {
     private static final int MAX_SCANNED = 128;

@@ -8,7 +8,7 @@ public final class Invariant {
      * Checks that a condition holds.
      *
      * @param description what must be true
-     * @throws IllegalStateException if it does not
+     * @throws IllegalStateException if the condition is false
      */
     public static void check(boolean condition, String description) {
         if (!condition) {

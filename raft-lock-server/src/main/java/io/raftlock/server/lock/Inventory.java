@@ -59,7 +59,10 @@ public final class Inventory {
         return new Inventory(sessions, locks, access, sinceMillis);
     }
 
-    /** See {@link LockChunks#copyAfter}. */
+    /**
+     * Copies as many of the locks after this sequence number as fit, and returns how many were
+     * copied; see {@link LockChunks#copyAfter}.
+     */
     int copyAfter(long sequence, Lock[] destination) {
         return locks.copyAfter(sequence, destination);
     }
@@ -71,7 +74,8 @@ public final class Inventory {
     }
 
     /**
-     * Returns the current summary of a lock, or empty if it has since been removed or re-created.
+     * Returns the current summary of a lock that an earlier scan found, or empty if the lock has
+     * since been removed or re-created.
      */
     Optional<LockSummary> currentSummary(Lock scannedLock) {
         Lock lock = locks.find(scannedLock.name());
@@ -226,16 +230,16 @@ public final class Inventory {
     /**
      * Offers the next sessions until the page is full, oldest first.
      *
-     * @param after the cursor from the previous call, or 0
+     * @param afterId the cursor from the previous call, or 0
      * @param silentMillis returns how long a session has been silent, which the state does not
      *     record
      * @return the next cursor, or empty at the end
      */
     public OptionalLong sessions(
-            long after, Function<SessionId, Long> silentMillis, Predicate<SessionSummary> page) {
-        long cursor = after;
+            long afterId, Function<SessionId, Long> silentMillis, Predicate<SessionSummary> page) {
+        long cursor = afterId;
         int visitedCount = 0;
-        for (Session session : sessions.after(new SessionId(after))) {
+        for (Session session : sessions.after(new SessionId(afterId))) {
             User user = access.find(session.user());
             SessionSummary summary =
                     new SessionSummary(

@@ -54,8 +54,8 @@ final class KeyCommands {
     }
 
     /**
-     * Whether the transaction might create a key, because one of the keys that it would create does
-     * not exist yet.
+     * Whether the transaction might create a key; that is, whether it tries to create one under a
+     * name that is currently free.
      */
     boolean mayCreateKey(KeyTransaction transaction) {
         List<LockName> requestedKeys = transaction.taken();
@@ -167,10 +167,12 @@ final class KeyCommands {
         };
     }
 
+    /** Whether the name is in use by any lock or latch, not necessarily a Redis key. */
     boolean exists(LockName name) {
         return locks.find(name) != null || locks.latches().has(name);
     }
 
+    /** Returns the lock's oldest hold, or null if there is none or that hold has expired. */
     private @Nullable Grant holdOf(LockName name) {
         Lock lock = locks.find(name);
         Grant hold = lock == null ? null : lock.oldestGrant();
@@ -302,6 +304,7 @@ final class KeyCommands {
         return key;
     }
 
+    /** Returns each key's value and TTL from before the transaction, and its current token. */
     private List<KeyResult.Key> describe(
             KeyTransaction transaction, List<@Nullable Grant> oldKeys) {
         List<KeyResult.Key> keys = new ArrayList<>(oldKeys.size());

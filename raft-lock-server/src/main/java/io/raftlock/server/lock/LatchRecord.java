@@ -3,7 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.LockName;
 
 /**
- * A latch at one position of the log.
+ * The immutable state of a countdown latch.
  *
  * @param count the initial count
  * @param remaining the current count; 0 if the latch is open

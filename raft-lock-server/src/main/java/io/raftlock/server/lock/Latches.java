@@ -71,7 +71,10 @@ final class Latches {
         return victim != null;
     }
 
-    /** Adds a latch as the newest, or replaces one in its place. */
+    /**
+     * Adds a latch as the newest, or replaces the latch of the same name without changing the
+     * order.
+     */
     void put(LatchRecord latch) {
         SequencedLatch oldEntry = byName.get(latch.name());
         if (oldEntry == null) {

@@ -83,8 +83,8 @@ final class LegacyDeadlocks {
                     blockers.add(new Link(name, hold.claim(), true));
                 }
             }
-            for (Claim ahead : waitersAhead(claim, lock)) {
-                blockers.add(new Link(name, ahead, false));
+            for (Claim earlierWaiter : waitersAhead(claim, lock)) {
+                blockers.add(new Link(name, earlierWaiter, false));
             }
         }
         return blockers;
@@ -150,8 +150,9 @@ final class LegacyDeadlocks {
     }
 
     /**
-     * Returns the claims ahead in the queue that may never be granted. Waiters for a single mutex
-     * can be skipped, because they wait for a holder that is already a blocker.
+     * Returns the claims ahead in the queue that could wait forever. The queue of a mutex is
+     * skipped unless it contains a lock set, because its waiters wait only for the holder, which
+     * already counts as a blocker.
      */
     private List<Claim> waitersAhead(Claim claim, Lock lock) {
         if ((lock.kind() == LockMode.Kind.MUTEX && !lock.isAwaitedBySets())
@@ -162,16 +163,16 @@ final class LegacyDeadlocks {
         if (steps > MAX_STEPS) {
             return List.of();
         }
-        List<Claim> ahead = new ArrayList<>();
+        List<Claim> earlierWaiters = new ArrayList<>();
         for (Claim waiter : lock.waiters()) {
             if (waiter.equals(claim)) {
                 break;
             }
             if (waiter.isUntimed()) {
-                ahead.add(waiter);
+                earlierWaiters.add(waiter);
             }
         }
-        return ahead;
+        return earlierWaiters;
     }
 
     /** Returns the shortest path through stuck owners back to the claim's owner. */

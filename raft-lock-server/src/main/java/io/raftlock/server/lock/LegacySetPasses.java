@@ -70,7 +70,8 @@ final class LegacySetPasses {
         List<SetPass> newStates = new ArrayList<>();
         for (Claim set : sets) {
             SetPass pass = stateAfterBypass(set, claim, claims.tokenAt(at), claims.clockMillis());
-            // An owner in an untimed wait cannot release, so delaying it would not help the set.
+            // An owner that waits without a timeout may bypass even during a pause. It cannot
+            // release its locks while it waits, so delaying it would not help the set.
             boolean isPaused = pass == null;
             if ((isPaused && !claim.isUntimed())
                     || !queues.waitsFor(
@@ -140,15 +141,15 @@ final class LegacySetPasses {
         List<LockName> names = set.names();
         LockName firstHeld = null;
         LockName firstRequested = null;
-        for (int at = 0; at < names.size(); at++) {
-            Lock lock = locks.get(names.get(at));
+        for (int index = 0; index < names.size(); index++) {
+            Lock lock = locks.get(names.get(index));
             Grant hold = lock.oldestGrant();
             if (!set.equals(lock.head()) || (hold != null && hold.token() < roundToken)) {
                 return true;
             }
             firstHeld = hold == null ? firstHeld : minName(firstHeld, lock.name());
             firstRequested =
-                    (requestedLocks & (1 << at)) == 0
+                    (requestedLocks & (1 << index)) == 0
                             ? firstRequested
                             : minName(firstRequested, lock.name());
         }

@@ -143,7 +143,10 @@ final class Lock {
                 : List.of();
     }
 
-    /** Returns the hold of a mutex without a queue, else null. Any thread may read such a lock. */
+    /**
+     * Returns the hold if this is a mutex without waiters, or null otherwise. Such a lock has no
+     * mutable state, so any thread may read it.
+     */
     @Nullable Grant uncontendedGrant() {
         return waiters == null ? grant : null;
     }
@@ -320,7 +323,7 @@ final class Lock {
         return waiters(Integer.MAX_VALUE);
     }
 
-    /** Returns the first waiters. */
+    /** Returns up to {@code maxCount} waiters in order, starting with any pending upgrade. */
     List<Claim> waiters(int maxCount) {
         List<Claim> queue = waiters == null ? List.of() : waiters.first(maxCount);
         Claim upgrade = upgrade();
