@@ -91,19 +91,19 @@ record WaitGraph(List<LockSummary> locks) {
     List<String> dot() {
         List<String> lines = new ArrayList<>(List.of("digraph waits {", "  rankdir=LR;"));
         for (LockSummary lock : locks) {
-            String box = dotId(LockText.name(lock.name()));
-            lines.add("  %s [shape=box];".formatted(box));
+            String lockVertex = dotId(LockText.name(lock.name()));
+            lines.add("  %s [shape=box];".formatted(lockVertex));
             for (LockParty holder : lock.holders()) {
                 lines.add(
                         "  %s -> %s [label=\"held by\"];"
-                                .formatted(box, dotId(LockText.party(holder))));
+                                .formatted(lockVertex, dotId(LockText.party(holder))));
             }
             for (int index = 0; index < lock.waiters().size(); index++) {
                 lines.add(
                         "  %s -> %s [label=\"waits %d of %d\", style=dashed];"
                                 .formatted(
                                         dotId(LockText.party(lock.waiters().get(index))),
-                                        box,
+                                        lockVertex,
                                         index + 1,
                                         lock.waiterCount()));
             }

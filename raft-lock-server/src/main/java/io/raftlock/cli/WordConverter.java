@@ -14,9 +14,9 @@ import java.util.function.Function;
 abstract class WordConverter<E> implements ITypeConverter<E>, Iterable<String> {
     private final Map<String, E> byWord = new LinkedHashMap<>();
 
-    WordConverter(E[] constants, Function<E, String> word) {
+    WordConverter(E[] constants, Function<E, String> toWord) {
         for (E constant : constants) {
-            byWord.put(word.apply(constant), constant);
+            byWord.put(toWord.apply(constant), constant);
         }
     }
 

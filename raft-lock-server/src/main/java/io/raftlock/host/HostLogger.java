@@ -89,14 +89,14 @@ final class HostLogger extends LegacyAbstractLogger {
             @Nullable Throwable thrown) {
         String text = MessageFormatter.basicArrayFormat(message, arguments);
         long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-        boolean isWarning = level.toInt() >= Level.WARN.toInt();
+        boolean isWarningOrError = level.toInt() >= Level.WARN.toInt();
         boolean isNoise =
-                isWarning
+                isWarningOrError
                         && electionNoise.contains(
                                 name, String.valueOf(message), () -> text, nowMillis);
         if (!isNoise) {
             LogQueue.SHARED.submit(
-                    name, isWarning, () -> delegate.atLevel(level).setCause(thrown).log(text));
+                    name, isWarningOrError, () -> delegate.atLevel(level).setCause(thrown).log(text));
         }
     }
 

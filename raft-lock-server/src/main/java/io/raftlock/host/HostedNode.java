@@ -24,8 +24,8 @@ import java.util.function.BiConsumer;
 
 /**
  * A node embedded in another application's process. After a fatal error, it stops and notifies the
- * application, which keeps running. The application calls this class only by reflection, so its
- * public methods take and return no other raft-lock types.
+ * application, which keeps running. The application calls this class only by reflection, so the
+ * signatures of its public methods use no raft-lock type except this one.
  */
 public final class HostedNode {
     private static final Logger LOG = LoggerFactory.getLogger(HostedNode.class);

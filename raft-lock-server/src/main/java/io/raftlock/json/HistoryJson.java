@@ -63,13 +63,13 @@ public final class HistoryJson {
     }
 
     /** Describes a gap in the history, with times in the given format. */
-    public static String explain(HistoryGap gap, LongFunction<String> time) {
-        String to = gap.toMillis() == 0 ? "an unknown time" : time.apply(gap.toMillis());
+    public static String explain(HistoryGap gap, LongFunction<String> timeFormat) {
+        String endTime = gap.toMillis() == 0 ? "an unknown time" : timeFormat.apply(gap.toMillis());
         String period =
                 gap.fromMillis() == 0
-                        ? "before " + to
-                        : "between " + time.apply(gap.fromMillis()) + " and " + to;
-        String deletedSuffix = " that ended up to " + to + " were deleted, by age or for space.";
+                        ? "before " + endTime
+                        : "between " + timeFormat.apply(gap.fromMillis()) + " and " + endTime;
+        String deletedSuffix = " that ended up to " + endTime + " were deleted, by age or for space.";
         return switch (gap.kind()) {
             case NOT_RECORDED ->
                     "Holds that ended "

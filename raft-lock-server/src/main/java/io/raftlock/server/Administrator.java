@@ -39,30 +39,30 @@ final class Administrator implements Administration {
     }
 
     @Override
-    public void handle(Request request, Consumer<Response> answer) {
+    public void handle(Request request, Consumer<Response> callback) {
         if (request instanceof Request.DescribeMembership) {
             Membership members = group.membership();
-            answer.accept(
+            callback.accept(
                     new Response.Membership(members.version(), MemberViews.describe(members)));
         } else if (request instanceof Request.DescribeCluster) {
-            answer.accept(group.view());
+            callback.accept(group.view());
         } else if (request instanceof Request.DescribeProgress) {
-            answer.accept(group.progress());
+            callback.accept(group.progress());
         } else if (request instanceof Request.ChangeMembership change) {
-            changeMembership(change.change(), answer);
+            changeMembership(change.change(), callback);
         } else if (request instanceof Request.ReadBackup read) {
-            backups.read(read, withLeaderAddress(answer));
+            backups.read(read, withLeaderAddress(callback));
         } else if (request instanceof Request.TransferLeadership transfer) {
-            transferLeadership(transfer.memberId(), withLeaderAddress(answer));
+            transferLeadership(transfer.memberId(), withLeaderAddress(callback));
         } else {
-            answer.accept(
+            callback.accept(
                     new Response.Refused(ErrorCode.MALFORMED, "not an administrative request"));
         }
     }
 
-    private void transferLeadership(String memberId, Consumer<Response> answer) {
+    private void transferLeadership(String memberId, Consumer<Response> callback) {
         if (!group.isLeading()) {
-            answer.accept(new Response.NotLeader(""));
+            callback.accept(new Response.NotLeader(""));
             return;
         }
         Optional<String> mismatch =
@@ -72,33 +72,33 @@ final class Administrator implements Administration {
                         .map(ClusterHealth::addressMismatch)
                         .findFirst();
         if (mismatch.isPresent()) {
-            answer.accept(new Response.Refused(ErrorCode.CHANGE_REFUSED, mismatch.get()));
+            callback.accept(new Response.Refused(ErrorCode.CHANGE_REFUSED, mismatch.get()));
             return;
         }
         group.transferLeadership(
                 memberId,
                 failure ->
-                        answer.accept(
+                        callback.accept(
                                 failure.isEmpty()
                                         ? new Response.Done()
                                         : new Response.Refused(
                                                 ErrorCode.CHANGE_REFUSED, failure.get())));
     }
 
-    private void changeMembership(MembershipChange change, Consumer<Response> answer) {
+    private void changeMembership(MembershipChange change, Consumer<Response> callback) {
         try {
-            group.changeMembership(canonicalize(change), withLeaderAddress(answer));
+            group.changeMembership(canonicalize(change), withLeaderAddress(callback));
         } catch (ConfigException | IllegalArgumentException invalid) {
-            answer.accept(
+            callback.accept(
                     new Response.Refused(
                             ErrorCode.CHANGE_REFUSED, String.valueOf(invalid.getMessage())));
         }
     }
 
     /** Wraps the callback so that a redirect includes the leader's address. */
-    private Consumer<Response> withLeaderAddress(Consumer<Response> answer) {
+    private Consumer<Response> withLeaderAddress(Consumer<Response> callback) {
         return response ->
-                answer.accept(
+                callback.accept(
                         response instanceof Response.NotLeader
                                 ? new Response.NotLeader(
                                         facts.addressOfOther(group.leadership().leaderId()))

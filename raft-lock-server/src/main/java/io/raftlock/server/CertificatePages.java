@@ -27,7 +27,8 @@ final class CertificatePages implements AdminPages, MeterBinder {
     }
 
     /**
-     * Adds certificate warnings to the text. The status is unaffected, because open connections
+     * Returns the node's health, with any certificate warnings appended to its text. The warnings
+     * do not affect whether the node counts as serving, because open connections
      * keep working with an expired certificate.
      */
     @Override

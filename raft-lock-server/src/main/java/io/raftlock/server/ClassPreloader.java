@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Preloads the classes of the node and the Raft engine. A new leader uses about 200 classes for the
- * first time, and loading them on demand accounts for more than a third of the time without a
- * leader.
+ * first time, and loading them on demand accounts for more than a third of the time that the
+ * cluster is without a leader during a failover.
  */
 final class ClassPreloader {
     private static final Logger LOG = LoggerFactory.getLogger(ClassPreloader.class);
@@ -43,7 +43,8 @@ final class ClassPreloader {
     }
 
     /**
-     * Loads all classes from the jars that contain the named classes. Skips classes outside jars.
+     * Loads the classes under {@link #PACKAGE_PATHS} from the jars that contain the named classes.
+     * Skips classes outside jars.
      */
     static void load(ClassLoader loader, List<String> oneClassPerJar) {
         Set<String> locations = new LinkedHashSet<>();

@@ -73,7 +73,10 @@ final class Exposure implements AutoCloseable {
         return !log.leadership().leaderId().isEmpty();
     }
 
-    /** Warns of missing TLS now, and of missing authentication when the node knows the users. */
+    /**
+     * Warns of missing TLS immediately, and of missing authentication once the node has had time to
+     * replicate the user accounts.
+     */
     void warn() {
         config.exposure()
                 .ifPresent(exposure -> logWarning(exposure, "require \"tls\" (docs/security.md)"));

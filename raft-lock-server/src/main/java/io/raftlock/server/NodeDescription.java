@@ -161,24 +161,24 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     }
 
     @Override
-    public void status(Consumer<Response> answer) {
-        answerAsync(statusExecutor, this::status, answer);
+    public void status(Consumer<Response> callback) {
+        answerAsync(statusExecutor, this::status, callback);
     }
 
     @Override
-    public void members(Consumer<Response> answer) {
+    public void members(Consumer<Response> callback) {
         answerAsync(
                 membersExecutor,
                 () -> new Response.Members(config.self().raft().toString(), log.memberAddresses()),
-                answer);
+                callback);
     }
 
     private static void answerAsync(
-            Executor executor, Supplier<Response> query, Consumer<Response> answer) {
+            Executor executor, Supplier<Response> query, Consumer<Response> callback) {
         try {
-            executor.execute(() -> answer.accept(query.get()));
+            executor.execute(() -> callback.accept(query.get()));
         } catch (RejectedExecutionException queueFull) {
-            answer.accept(new Response.Refused(ErrorCode.BUSY, "too many status requests at once"));
+            callback.accept(new Response.Refused(ErrorCode.BUSY, "too many status requests at once"));
         }
     }
 
@@ -226,15 +226,15 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
             long durationNanos) {
         private static final int CACHE_TIME_FACTOR = 10;
 
-        static StateSummary of(Snapshot state, long nowNanos) {
+        static StateSummary of(Snapshot state, long startNanos) {
             return new StateSummary(
                     state.appliedIndex(),
                     StateDigest.of(state),
                     state.sessions().size(),
                     state.locks().size(),
                     state.locks().stream().mapToInt(lock -> lock.waiters().size()).sum(),
-                    nowNanos,
-                    System.nanoTime() - nowNanos);
+                    startNanos,
+                    System.nanoTime() - startNanos);
         }
 
         boolean isFresh(long nowNanos) {

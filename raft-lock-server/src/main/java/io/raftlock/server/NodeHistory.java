@@ -32,7 +32,10 @@ import java.util.function.Predicate;
  * thread.
  */
 final class NodeHistory implements HoldObserver, LogListener, HistorySource, AutoCloseable {
-    /** An upper bound on the history's growth on disk between two checks of disk space. */
+    /**
+     * A margin added to the low-disk threshold. It is an upper bound on how much the history can
+     * grow between two checks of disk space.
+     */
     private static final long DISK_MARGIN_BYTES = 64 << 20;
 
     private final ServerMetrics metrics;

@@ -83,6 +83,7 @@ public final class RaftLockServer implements AutoCloseable {
                         config.limits().connections(), tls == null ? null : tls.clientPort());
         tickLoop = new TickLoop(failure -> fatalHandler.fatal("the tick thread failed", failure));
         group = new RaftGroup(GroupSetup.settings(nodeConfig, tls), fatalHandler);
+        // Keep leaders from automatically raising the log format above the configured limit.
         group.holdFormat(nodeConfig.formatLimit());
         // After a restore, tokens must exceed any that the lost cluster could have issued by now.
         group.liftTokensAbove(() -> FirstState.tokensBefore(Instant.now()));
@@ -306,8 +307,8 @@ public final class RaftLockServer implements AutoCloseable {
     }
 
     /**
-     * Stops within ten seconds: accepts nothing new, finishes what is in flight, and transfers
-     * leadership. A second call waits for the first.
+     * Stops the node within ten seconds. The node stops accepting requests, finishes those in
+     * flight, and transfers leadership. A second call waits for the first to complete.
      */
     @Override
     public void close() {

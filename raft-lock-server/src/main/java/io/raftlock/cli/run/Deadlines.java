@@ -32,9 +32,9 @@ record Deadlines(long termCentis, long killCentis) {
      * Returns the deadlines that replace these, given the time that now remains on the lease.
      *
      * <p>A forced release shortens the lease to the revocation grace period, which may be less than
-     * the tenth of the TTL that {@link #of} reserves after SIGKILL. So that the job gets nearly all
-     * of that period, SIGKILL is brought forward only to {@link #MIN_MARGIN_CENTIS} before the
-     * lease ends.
+     * the tenth of the TTL that {@link #of} reserves after SIGKILL. The job would then be killed at
+     * once. Instead, SIGKILL is brought forward only to {@link #MIN_MARGIN_CENTIS} before the lease
+     * ends, so that the job gets nearly all of the grace period.
      */
     Deadlines next(long nowCentis, Duration remaining, Duration ttl) {
         Deadlines defaultDeadlines = of(nowCentis, remaining, ttl);

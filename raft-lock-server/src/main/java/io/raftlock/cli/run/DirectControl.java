@@ -32,6 +32,7 @@ final class DirectControl implements JobControl {
             new ArrayBlockingQueue<>(MAX_PENDING);
     private final Map<Object, Object> previousHandlers = new HashMap<>();
 
+    /** Returns false, because the JVM decodes and re-encodes arguments in the locale's charset. */
     @Override
     public boolean keepsArguments() {
         return false;

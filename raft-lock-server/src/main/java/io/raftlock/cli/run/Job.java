@@ -25,18 +25,18 @@ final class Job {
     private static final String GATE_SCRIPT = "read -r _ <\"$1\" && shift && exec -- \"$@\"";
 
     private final long id;
-    private final Runnable killCommand;
+    private final Runnable commandKiller;
     private final CompletableFuture<Integer> exitCode;
 
     /**
      * Creates a handle for a forked job.
      *
      * @param id the command's process id, which is also the POSIX session id
-     * @param killCommand kills the command's own process, but not its children
+     * @param commandKiller kills the command's own process, but not its children
      */
-    Job(long id, Runnable killCommand, CompletableFuture<Integer> exitCode) {
+    Job(long id, Runnable commandKiller, CompletableFuture<Integer> exitCode) {
         this.id = id;
-        this.killCommand = killCommand;
+        this.commandKiller = commandKiller;
         this.exitCode = exitCode;
     }
 
@@ -116,7 +116,7 @@ final class Job {
      * Sends SIGKILL to each process. A process forked in the meantime survives until the next call.
      */
     void kill() throws IOException {
-        killCommand.run();
+        commandKiller.run();
         processes().forEach(ProcessHandle::destroyForcibly);
     }
 

@@ -31,7 +31,10 @@ public interface JobControl extends AutoCloseable {
     /** Whether the command receives its arguments byte for byte, whatever the locale. */
     boolean keepsArguments();
 
-    /** Starts queuing signals for {@link #awaitSignal}. Until then, they terminate this process. */
+    /**
+     * Starts queuing signals for {@link #awaitSignal}. Before this call, a fatal signal terminates
+     * this process.
+     */
     void catchSignals();
 
     /** Returns the next queued signal, or empty if none arrives within the timeout. */

@@ -96,6 +96,7 @@ final class Launcher implements JobControl {
         }
     }
 
+    /** Returns true, because the shell passes the arguments to the command byte for byte. */
     @Override
     public boolean keepsArguments() {
         return true;
@@ -129,7 +130,8 @@ final class Launcher implements JobControl {
         try (OutputStream out = new FileOutputStream(startPipe)) {
             out.write(startMessage.getBytes(StandardCharsets.UTF_8));
         } catch (IOException failure) {
-            // If the job was killed while it waited, its exit code reports that.
+            // Ignore the failure if the job was killed while it waited to start, because its exit
+            // code reports the kill.
             if (ProcessStat.of(jobPid).filter(ProcessStat::isAlive).isPresent()) {
                 throw failure;
             }

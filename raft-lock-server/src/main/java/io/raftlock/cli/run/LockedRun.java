@@ -78,8 +78,8 @@ public record LockedRun(
 
     /**
      * Acquires the lock, with a non-blocking attempt before and after the wait. This distinguishes
-     * an unavailable cluster from a held lock: during an outage such an attempt fails, whereas a
-     * wait simply times out.
+     * an unavailable cluster from a held lock: during an outage a non-blocking attempt completes
+     * exceptionally, whereas a wait times out just as it does for a held lock.
      */
     private CompletableFuture<Optional<LockGrant>> acquire(@Nullable Duration wait) {
         return tryAcquire(Duration.ZERO)

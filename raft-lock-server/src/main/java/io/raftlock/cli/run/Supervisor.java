@@ -106,8 +106,7 @@ final class Supervisor {
             JobControl.State state = control.state();
             if (state != JobControl.State.RUNNING
                     && nextDeadlines.killCentis() > sentDeadlines.killCentis()) {
-                // Do not extend the deadlines while the launcher shell or this JVM is paused or
-                // dead.
+                // Do not extend the deadlines while the launcher shell is paused or dead.
                 nextDeadlines = sentDeadlines;
             }
             if (state == JobControl.State.GONE) {

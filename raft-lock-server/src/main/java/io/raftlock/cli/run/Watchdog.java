@@ -57,7 +57,10 @@ final class Watchdog implements AutoCloseable {
         send(job.id() + " " + initialDeadlines.termCentis() + " " + initialDeadlines.killCentis());
     }
 
-    /** Updates the deadlines. Has no effect once a deadline has passed. */
+    /**
+     * Updates the deadlines. Once a deadline has passed, the watchdog ignores any update that would
+     * postpone SIGKILL.
+     */
     void updateDeadlines(Deadlines newDeadlines) {
         send("deadlines " + newDeadlines.termCentis() + " " + newDeadlines.killCentis());
     }
