@@ -14,15 +14,20 @@ import java.util.List;
 
 /**
  * Encodes and decodes the acquire options added after format 1: a byte of flags, then the values of
- * the options that are present. There may be millions of acquires, and most set no option other
- * than the untimed flag.
+ * the options that are present. Absent options take no space, which matters because there may be
+ * millions of acquires. Most need only the byte of flags, as they set no option other than {@link
+ * #UNTIMED}.
  */
 final class OptionsCodec {
     private static final int MODE = 1;
     private static final int MIN_HOLD = 2;
     private static final int OTHER_LOCKS = 4;
+
+    /** Set if the owner waits for the lock without a timeout. */
     private static final int UNTIMED = 8;
     private static final int CACHED = 16;
+
+    /** Set if the acquire lists the cached locks that its owner is using while it waits. */
     private static final int IN_USE = 32;
     private static final int EXTRAS = 64;
     private static final int FLAGS_BEFORE_CACHING = MODE | MIN_HOLD | OTHER_LOCKS | UNTIMED;

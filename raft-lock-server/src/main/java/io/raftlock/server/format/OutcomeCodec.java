@@ -15,7 +15,11 @@ final class OutcomeCodec {
     private static final int RELEASED = 6;
     private static final int REFUSED = 7;
     private static final int DONE = 8;
+
+    /** The outcome of a leader's own command that was stale by the time it was applied. */
     private static final int OVERTAKEN = 9;
+
+    /** The outcome that reports the remaining count of a latch. */
     private static final int COUNTED = 10;
     private static final int OVER_QUOTA = 11;
     private static final int REFUSED_WITH_DETAIL = 12;
@@ -34,7 +38,8 @@ final class OutcomeCodec {
         if (outcome instanceof Outcome.Refused refused
                 && refused.code() != ErrorCode.DEADLOCK
                 && !refused.detail().isEmpty()) {
-            // No format check is needed: these refusals are stored only from format 6 on.
+            // The snapshot's format need not be checked, because the state machine stores such
+            // refusals only in format 6 and later.
             out.writeByte(REFUSED_WITH_DETAIL);
             out.writeShort(refused.code().code());
             out.writeText(refused.detail());

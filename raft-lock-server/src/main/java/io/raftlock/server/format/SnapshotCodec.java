@@ -225,6 +225,7 @@ public final class SnapshotCodec {
         }
     }
 
+    /** Returns how many leading record components of {@link KeyLimits} the format stores. */
     private static int keyLimitsComponentCount(int format) {
         return format >= Snapshot.NESTING_FORMAT ? 4 : 2;
     }

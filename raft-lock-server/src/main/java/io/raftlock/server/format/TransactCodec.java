@@ -15,7 +15,8 @@ import io.raftlock.protocol.Request;
 import java.io.IOException;
 
 /**
- * Encodes and decodes key transactions in the log, component by component but without reflection.
+ * Encodes and decodes the log form of a {@link KeyTransaction}, which contains the lock operations
+ * of one Redis command or script. The record components are written one by one, without reflection.
  */
 final class TransactCodec {
     private TransactCodec() {}

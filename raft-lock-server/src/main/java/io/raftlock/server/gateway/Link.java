@@ -70,7 +70,8 @@ public final class Link {
 
     /**
      * Sends a request and returns its response. A closed link responds with {@link
-     * Response.NotLeader}. A request is refused if the node is too old to support it.
+     * Response.NotLeader}. A request is refused if the negotiated protocol version does not support
+     * it.
      */
     public CompletableFuture<Response> ask(Request request) {
         if (!connection.isOpen()) {

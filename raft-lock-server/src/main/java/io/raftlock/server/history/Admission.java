@@ -42,7 +42,8 @@ final class Admission {
     private final byte[] shortCounts = new byte[1 << COUNTER_BITS];
 
     /**
-     * For each lock whose hold was lost, the lowest token that its next hold can have. Keyed by the
+     * For each lock whose hold was lost, the lowest fencing token that its next hold can have.
+     * Keyed by the
      * hash of the lock's name.
      */
     private final Map<Long, Long> nextTokenAfterLoss = new LinkedHashMap<>();
@@ -120,24 +121,26 @@ final class Admission {
         return hash ^ (hash >>> Integer.SIZE);
     }
 
-    /** A rate limiter that starts full. It gains one token every {@code costMillis}. */
+    /** A rate limiter that starts full. It gains one permit every {@code millisPerPermit}. */
     private static final class TokenBucket {
         private static final long SECOND_MILLIS = 1_000;
 
-        private final long costMillis;
+        private final long millisPerPermit;
+
+        /** The time up to which all accrued permits have been used or discarded. */
         private long spentUntilMillis = Long.MIN_VALUE;
 
         TokenBucket(int perSecond) {
-            costMillis = SECOND_MILLIS / perSecond;
+            millisPerPermit = SECOND_MILLIS / perSecond;
         }
 
         boolean tryTake(long nowMillis) {
             long startMillis =
                     Math.max(spentUntilMillis, nowMillis - BURST_SECONDS * SECOND_MILLIS);
-            if (startMillis + costMillis > nowMillis) {
+            if (startMillis + millisPerPermit > nowMillis) {
                 return false;
             }
-            spentUntilMillis = startMillis + costMillis;
+            spentUntilMillis = startMillis + millisPerPermit;
             return true;
         }
     }

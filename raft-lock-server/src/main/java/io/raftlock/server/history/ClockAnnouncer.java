@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.LongSupplier;
 
 /**
- * Announces in the log, during one term, the offset between the leader's wall clock and the cluster
- * clock. It does so only while holds begin or end, so an idle cluster writes nothing. Owned by the
+ * Publishes the offset between the leader's wall clock and the cluster clock through the Raft log.
+ * An instance serves one term. It announces the offset only after a hold has begun or ended, so an
+ * idle cluster writes nothing. Owned by the
  * history thread.
  */
 final class ClockAnnouncer {
@@ -45,11 +46,11 @@ final class ClockAnnouncer {
     /**
      * Creates the announcer for a term.
      *
-     * @param afterMillis the cluster clock at the end of the previous term
+     * @param previousTermEndMillis the cluster clock at the end of the previous term
      */
     ClockAnnouncer(
             long term,
-            long afterMillis,
+            long previousTermEndMillis,
             LeaderLog log,
             LongSupplier clusterMillis,
             LongSupplier epochMillis) {
@@ -57,7 +58,7 @@ final class ClockAnnouncer {
         this.log = log;
         this.clusterMillis = clusterMillis;
         this.epochMillis = epochMillis;
-        lastMeasuredMillis = afterMillis;
+        lastMeasuredMillis = previousTermEndMillis;
     }
 
     long term() {

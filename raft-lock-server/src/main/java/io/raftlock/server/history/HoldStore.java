@@ -63,8 +63,9 @@ final class HoldStore implements AutoCloseable {
     }
 
     private static Options options(long bufferBytes) {
-        // RocksDB's thread pools are shared within a process. This store uses at most one thread of
-        // each, so the Raft log still has one if the store stalls.
+        // RocksDB's thread pools are shared within a process. Give each pool at least two threads:
+        // this store uses at most one per pool, which leaves one for the Raft log if the store
+        // stalls.
         Env.getDefault().incBackgroundThreadsIfNeeded(2, Priority.HIGH);
         Env.getDefault().incBackgroundThreadsIfNeeded(2, Priority.LOW);
         return new Options()

@@ -88,6 +88,8 @@ public final class LockHistory implements AutoCloseable {
             new EntryQueue(
                     EntryQueue.CAPACITY_BYTES, () -> LockSupport.unpark(thread), droppedEntries);
     private final BlockingQueue<Query> queries = new ArrayBlockingQueue<>(MAX_QUERIES);
+
+    /** The lock names of failed acquires that were answered without a Raft log entry. */
     private final BlockingQueue<LockName> unloggedFailures =
             new ArrayBlockingQueue<>(MAX_UNLOGGED_FAILURES);
     private volatile @Nullable ClockAnnouncer announcer;
@@ -297,12 +299,12 @@ public final class LockHistory implements AutoCloseable {
     }
 
     private void announceClock(ClockAnnouncer activeAnnouncer, @Nullable Recorder recorder) {
-        Command.AnnounceClock clock = activeAnnouncer.measure();
-        if (clock != null && activeAnnouncer.equals(announcer)) {
+        Command.AnnounceClock announcement = activeAnnouncer.measure();
+        if (announcement != null && activeAnnouncer.equals(announcer)) {
             if (recorder != null) {
                 // Apply the offset locally too, because the announcement cannot be proposed while
                 // the cluster uses an older log format.
-                recorder.clock().applyAnnouncement(clock);
+                recorder.clock().applyAnnouncement(announcement);
             }
             activeAnnouncer.announceIfDue();
         }
@@ -347,6 +349,7 @@ public final class LockHistory implements AutoCloseable {
 
     private Response search(Request.ReadHistory request, Predicate<String> isVisible)
             throws IOException {
+        // The cursor OPEN requests the first page, the only one that lists current holds.
         CurrentHolds currentHolds =
                 request.cursor().equals(HoldRecord.Id.OPEN)
                         ? CurrentHolds.read(node.log(), request.query(), isVisible)

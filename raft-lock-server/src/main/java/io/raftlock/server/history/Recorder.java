@@ -39,6 +39,8 @@ final class Recorder implements AutoCloseable {
     private String clusterId;
     private long position;
     private long term;
+
+    /** The cluster time of the last recorded entry. */
     private long clockMillis;
     private int uncommittedChanges;
 
@@ -100,10 +102,10 @@ final class Recorder implements AutoCloseable {
      * Returns all gaps, including one for the entries that the state machine has applied but that
      * are not recorded yet.
      */
-    List<HistoryGap> gapsUpTo(long statePosition, long stateMillis) {
+    List<HistoryGap> gapsUpTo(long appliedPosition, long appliedClockMillis) {
         List<HistoryGap> allGaps = new ArrayList<>(gaps.all());
-        if (position < statePosition) {
-            allGaps.add(unrecordedGap(position, statePosition, stateMillis));
+        if (position < appliedPosition) {
+            allGaps.add(unrecordedGap(position, appliedPosition, appliedClockMillis));
         }
         return allGaps;
     }
@@ -172,14 +174,14 @@ final class Recorder implements AutoCloseable {
     }
 
     /** Deletes the holds that ended before the given wall-clock time. */
-    void expire(long beforeMillis) throws IOException {
+    void expire(long cutoffEpochMillis) throws IOException {
         writeBatch();
         for (Space space : Space.values()) {
             evict(
                     space,
                     endedMillis -> {
                         long epochMillis = clock.toEpoch(endedMillis);
-                        return epochMillis != 0 && epochMillis < beforeMillis;
+                        return epochMillis != 0 && epochMillis < cutoffEpochMillis;
                     });
         }
     }

@@ -109,9 +109,11 @@ final class Search {
                 cursors.add(
                         recorder.store().scan(query.name(), upperBound, /* isBackward= */ true));
             }
-            HoldRecord.Id cursor = scan(cursors);
+            HoldRecord.Id nextPageCursor = scan(cursors);
             return new Page(
-                    results.stream().sorted(HoldRecord.NEWEST_FIRST).toList(), gaps(), cursor);
+                    results.stream().sorted(HoldRecord.NEWEST_FIRST).toList(),
+                    gaps(),
+                    nextPageCursor);
         } finally {
             cursors.forEach(HoldStore.Cursor::close);
         }
@@ -210,6 +212,10 @@ final class Search {
         }
     }
 
+    /**
+     * Returns the gaps that may hide matching holds. The {@link Kind#COUNTED} gaps, which stand for
+     * short holds that were counted but not stored, are merged into one.
+     */
     private List<HistoryGap> gaps() {
         List<HistoryGap> gaps = new ArrayList<>();
         HistoryGap countedGap = null;

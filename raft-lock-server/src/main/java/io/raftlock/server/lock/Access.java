@@ -66,8 +66,8 @@ public final class Access {
     }
 
     /**
-     * Returns the name that identifies a client for quotas. The user name takes precedence, because
-     * the client can choose its own name freely.
+     * Returns the name that identifies a client for quotas. The authenticated user's name takes
+     * precedence over the name in the client's metadata, which the client can choose freely.
      */
     public String clientName(long userId, ClientMetadata client) {
         User user = find(userId);

@@ -114,7 +114,7 @@ final class AnsweredRequests {
         }
     }
 
-    /** Charges current and future answers to the given footprint. */
+    /** Counts the estimated heap usage of current and future answers toward the given total. */
     void chargeTo(Footprint total) {
         total.add(footprint.bytes());
         footprint = total;

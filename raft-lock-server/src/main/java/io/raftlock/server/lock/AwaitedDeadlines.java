@@ -24,6 +24,7 @@ final class AwaitedDeadlines {
     /** Updates the lock's entry after a change to its holds or waiters. */
     void update(Lock lock) {
         remove(lock.name());
+        // Every deadline has passed at Long.MAX_VALUE, so this finds the earliest one.
         Grant earliestHold = lock.waiterCount() == 0 ? null : lock.firstExpired(Long.MAX_VALUE);
         if (earliestHold != null) {
             Deadline due =
