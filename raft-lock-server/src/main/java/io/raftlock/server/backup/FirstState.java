@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  *
  * <p>The state is built from a <em>copy</em> of the lost cluster's state: a backup, or the disk of
  * a surviving node. New tokens must exceed all that the lost cluster issued, including those issued
- * after the copy was made, so their starting point (the <em>base</em>) is derived from the wall
+ * after the copy was made, so their starting point (the <em>epoch base</em>) is derived from the wall
  * clock.
  */
 public final class FirstState {
@@ -38,7 +38,7 @@ public final class FirstState {
     /** The minimum restore grace period, which equals the default session TTL of clients. */
     private static final long MIN_RESTORE_GRACE_MILLIS = 10_000;
 
-    /** The highest allowed token base, which leaves half of the token range available. */
+    /** The highest allowed epoch base, which leaves half of the token range available. */
     public static final long MAX_BASE = Long.MAX_VALUE / 2;
 
     private FirstState() {}
@@ -66,12 +66,13 @@ public final class FirstState {
         // An upper bound, derived from the clock, on the tokens issued so far.
         long issued = tokensBefore(now);
         // If the lost cluster was itself restored with --above, its tokens may exceed that bound.
-        // So also add to the copy's highest token all that could have been issued since the copy.
+        // A second bound covers that case: the copy's highest token, plus the number of tokens
+        // that could have been issued since the copy was made.
         long boundFromCopy = highestToken + Math.max(0, issued - tokensBefore(copyTime));
         return Math.max(Math.max(issued, boundFromCopy), above.orElse(0));
     }
 
-    /** Returns a number above all tokens that any cluster had issued by the given time. */
+    /** Returns an upper bound on the tokens that a cluster had issued by the given time, unless its epoch base was set ahead of the clock, for example with {@code --above}. */
     public static long tokensBefore(Instant time) {
         long seconds = time.getEpochSecond() - YEAR_2020_SECONDS;
         long fraction = ((long) time.getNano() << TOKEN_BITS_PER_SECOND) / 1_000_000_000;

@@ -84,7 +84,7 @@ final class SpoolFile implements AutoCloseable {
         return part.array();
     }
 
-    /** Closes the file and returns true if its last part has been read. */
+    /** Closes the file if its last part has been read, and returns whether it did so. */
     boolean closeIfFullyRead() {
         if (wasReadToEnd) {
             close();
@@ -92,9 +92,9 @@ final class SpoolFile implements AutoCloseable {
         return wasReadToEnd;
     }
 
-    /** Closes the file and returns true if it has been idle for at least {@code nanos}. */
-    boolean closeIfIdle(long nanos) {
-        boolean isIdle = System.nanoTime() - lastUsedNanos >= nanos;
+    /** Closes the file if it has been idle for at least {@code timeoutNanos}, and returns whether it did so. */
+    boolean closeIfIdle(long timeoutNanos) {
+        boolean isIdle = System.nanoTime() - lastUsedNanos >= timeoutNanos;
         if (isIdle) {
             close();
         }

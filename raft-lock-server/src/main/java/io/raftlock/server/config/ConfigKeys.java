@@ -66,7 +66,7 @@ public final class ConfigKeys {
     public static final ConfigKey<Duration> ELECTION_TIMEOUT =
             setting(duration("election-timeout", ofMillis(800), ofMillis(300), ofSeconds(3)));
 
-    // Ports. The first two default to the addresses in this node's member entry.
+    // Ports. The Raft and client addresses default to those in this node's member entry.
     static final ConfigKey<Optional<HostPort>> RAFT_ADDRESS = declare(address("raft-address"));
     static final ConfigKey<Optional<HostPort>> CLIENT_ADDRESS = declare(address("client-address"));
     static final ConfigKey<Optional<HostPort>> ADMIN_ADDRESS = declare(address("admin-address"));
@@ -113,7 +113,7 @@ public final class ConfigKeys {
                                     mib -> mib == 0 || (mib >= 16 && mib <= 4_096),
                                     "a number from 16 to 4096, or 0 to switch the history off"));
 
-    // Security. The files are required only if there is a tls section.
+    // Security. The PEM files are required only if there is a tls section.
     static final ConfigKey<Optional<AdminSecret>> ADMIN_SECRET =
             declare(optional("admin-secret", AdminSecret::new));
     static final ConfigKey<Path> TLS_CERTIFICATE =
@@ -164,8 +164,8 @@ public final class ConfigKeys {
         return optional(name, HostPort::parse);
     }
 
-    private static ConfigKey<Path> path(String name, String expected) {
-        return required(name, ValueParsers::path, expected);
+    private static ConfigKey<Path> path(String name, String valueDescription) {
+        return required(name, ValueParsers::path, valueDescription);
     }
 
     private static ConfigKey<Duration> ttl(String name, Duration defaultValue) {

@@ -29,7 +29,7 @@ public final class ConfigLoader {
         this.file = file;
         yaml = file == null ? null : new ConfigYaml(file);
         baseDirectory = file == null ? Path.of("") : file.toAbsolutePath().resolveSibling("");
-        variables = new ConfigVariables(environment, yaml == null ? null : yaml.keys());
+        variables = new ConfigVariables(environment, yaml == null ? null : yaml.toRawConfig());
         ValueText expander = new ValueText(environment);
         expansion = (key, text) -> variables.sets(key) ? text : expander.expand(key, text);
     }
@@ -57,8 +57,7 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads only the members, for a command that contacts the nodes. Other values might use
-     * variables that are not set in the command's environment.
+     * Reads only the members, for a command that contacts the nodes. The other values are not checked, because they might use variables that are not set in the command's environment.
      *
      * @throws ConfigException if the file cannot be read or its members are wrong
      */
@@ -132,8 +131,8 @@ public final class ConfigLoader {
     }
 
     /** Returns a warning for each environment variable name that looks like a misspelled key. */
-    public List<String> misspelt(Set<String> names) {
-        return variables.warnings(names);
+    public List<String> misspelt(Set<String> variableNames) {
+        return variables.warnings(variableNames);
     }
 
     /**
@@ -145,15 +144,16 @@ public final class ConfigLoader {
                 : error.in(file, 0);
     }
 
+    /** Like {@link #withSource}, but also gives the line if the key came from the file. */
     private ConfigException locate(ConfigException error) {
         return yaml == null || variables.sets(error.key())
                 ? error.withVariableName()
                 : yaml.locate(error);
     }
 
-    private <T> T read(Function<ConfigValues, T> convert) {
+    private <T> T read(Function<ConfigValues, T> reader) {
         try {
-            return convert.apply(new ConfigValues(variables.merged(), baseDirectory, expansion));
+            return reader.apply(new ConfigValues(variables.merged(), baseDirectory, expansion));
         } catch (ConfigException error) {
             throw locate(error);
         }

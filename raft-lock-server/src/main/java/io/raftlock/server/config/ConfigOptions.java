@@ -9,8 +9,7 @@ import java.util.TreeSet;
 
 /**
  * The configuration of a node as supplied by an application: the keys of the YAML file, with dots
- * between levels, such as {@code session.min-ttl} and {@code members[0].id}. Values are taken
- * literally.
+ * between levels, such as {@code session.min-ttl} and {@code members[0].id}. Environment variables in the values are not expanded.
  */
 public final class ConfigOptions {
     private final Map<String, String> options;
@@ -44,7 +43,8 @@ public final class ConfigOptions {
     private RawConfig read() {
         RawConfig raw = new RawConfig();
         for (String key : ConfigVariables.KEYS) {
-            // The application configures its own logging.
+            // The members are read below. The log level is not an option, because the application
+            // configures its own logging.
             if (!key.equals(RawConfig.MEMBERS) && !key.equals(ConfigKeys.LOG_LEVEL.name())) {
                 String text = readOption(key);
                 if (options.containsKey(key)) {

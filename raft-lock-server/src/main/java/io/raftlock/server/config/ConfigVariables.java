@@ -106,15 +106,14 @@ final class ConfigVariables {
     }
 
     /**
-     * Returns a warning for each variable that looks like a misspelled key. This is not an error,
-     * because commands, scripts and Kubernetes use the same prefix.
+     * Returns a warning for each variable that looks like a misspelled key. An unknown variable is not an error, because CLI commands, scripts and Kubernetes also use the prefix {@code RAFT_LOCK_}.
      */
-    List<String> warnings(Set<String> names) {
+    List<String> warnings(Set<String> variableNames) {
         List<String> warnings = new ArrayList<>();
-        for (String name : names.stream().sorted().toList()) {
+        for (String name : variableNames.stream().sorted().toList()) {
             List<String> similarNames =
                     KEYS.stream()
-                            .filter(key -> hasFirstWordOf(name, key) || isTypoOf(name, nameOf(key)))
+                            .filter(key -> startsWithFirstWordOf(name, key) || isTypoOf(name, nameOf(key)))
                             .map(ConfigVariables::nameOf)
                             .toList();
             if (!similarNames.isEmpty()
@@ -129,7 +128,7 @@ final class ConfigVariables {
         return warnings;
     }
 
-    private static boolean hasFirstWordOf(String variable, String key) {
+    private static boolean startsWithFirstWordOf(String variable, String key) {
         return variable.startsWith(nameOf(key.replaceFirst("([.-]).*", "$1")));
     }
 

@@ -41,7 +41,7 @@ final class ConfigYaml {
      *
      * @throws ConfigException if the file has no keys, has an unknown key, or is malformed
      */
-    RawConfig keys() {
+    RawConfig toRawConfig() {
         if (text.lines().allMatch(line -> line.isBlank() || line.strip().startsWith("#"))) {
             throw emptyFileError();
         }
@@ -89,6 +89,10 @@ final class ConfigYaml {
         }
     }
 
+    /**
+     * Parses the text. If that fails and a key lacks the space after its colon, reports the missing
+     * space instead of the original error.
+     */
     private RawConfig parse(String yaml) {
         try {
             return parseStrictly(yaml);
@@ -127,8 +131,8 @@ final class ConfigYaml {
             if (problem.matches("(?s)while scanning (an alias|an anchor|a tag).*")) {
                 problem = "found an unquoted value that starts with *, & or !: put it in quotes";
             }
-            // The parser quotes source lines, which may contain the secret. Omit them, and the
-            // cause, which has them too.
+            // The parser quotes source lines, which may contain the admin secret. Remove them from
+            // the message, and do not attach the cause, whose message also contains them.
             problem = String.join(";", SOURCE_EXCERPT.split(problem.strip(), 0));
             throw ConfigException.of(file, lineOf(malformed), problem, null);
         } catch (IOException unreadable) {

@@ -138,7 +138,8 @@ public final class NodeConfig {
     }
 
     private boolean hasDefaultValue(ConfigKey<?> key) {
-        // An explicit redis.max-ttl also sets the restore grace period, which must not be dropped.
+        // Setting redis.max-ttl, even to its default, also sets the restore grace period, which a
+        // ServerConfig cannot represent. So for this key, compare the grace period instead.
         return key.name().equals(ConfigKeys.REDIS_MAX_TTL.name())
                 ? redisRestoreGrace().equals(DEFAULT_REDIS_RESTORE_GRACE)
                 : get(key).equals(key.defaultValue());

@@ -34,8 +34,8 @@ final class RawConfig {
         return sections.contains(key);
     }
 
-    int sizeOf(String list) {
-        return listSizes.getOrDefault(list, 0);
+    int sizeOf(String listKey) {
+        return listSizes.getOrDefault(listKey, 0);
     }
 
     boolean usesVariable(String name) {
@@ -61,12 +61,12 @@ final class RawConfig {
     }
 
     /** Appends an entry to a list, and returns its key. */
-    String addEntry(String list) {
-        return list + "[" + (listSizes.merge(list, 1, Integer::sum) - 1) + "]";
+    String addEntry(String listKey) {
+        return listKey + "[" + (listSizes.merge(listKey, 1, Integer::sum) - 1) + "]";
     }
 
-    void clearList(String list) {
-        listSizes.remove(list);
+    void clearList(String listKey) {
+        listSizes.remove(listKey);
     }
 
     void addMember(@Nullable String id, @Nullable String raft, @Nullable String client) {

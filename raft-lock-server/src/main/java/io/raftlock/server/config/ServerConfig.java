@@ -156,11 +156,11 @@ public record ServerConfig(
     /**
      * Bounds on the load of a node.
      *
-     * @param connections the maximum number of client connections; a further one evicts an
+     * @param connections the maximum number of client connections; at the limit, a new connection evicts an
      *     unauthenticated connection, or is refused
      * @param outstandingCommands the maximum number of commands in flight; beyond that clients are
      *     told to retry later
-     * @param lowDiskMib free disk space below which the node gives up leadership; 0 for never
+     * @param lowDiskMib free disk space below which the node gives up leadership; 0 disables this check
      */
     public record Limits(int connections, int outstandingCommands, int lowDiskMib) {
         public Limits {
@@ -268,9 +268,9 @@ public record ServerConfig(
         }
         Set<String> ids = new HashSet<>();
         Set<HostPort> addresses = new HashSet<>();
-        for (int at = 0; at < members.size(); at++) {
-            Member member = members.get(at);
-            String key = "members[" + at + "]";
+        for (int index = 0; index < members.size(); index++) {
+            Member member = members.get(index);
+            String key = "members[" + index + "]";
             requireId(key + ".id", member.id());
             if (!ids.add(member.id())) {
                 throw new ConfigException(

@@ -19,7 +19,7 @@ import java.io.IOException;
  * <ul>
  *   <li>acquires, whose options {@link OptionsCodec} encodes;
  *   <li>older kinds, which write only the first components of a record that has since grown;
- *   <li>releases and key transactions, which are too frequent for reflection.
+ *   <li>releases and key transactions, which are so frequent that reflection would be too slow.
  * </ul>
  */
 final class CommandCodec {
@@ -159,7 +159,7 @@ final class CommandCodec {
                         takeUp.session(),
                         takeUp.number(),
                         takeUp.answeredUpTo(),
-                        false,
+                        /* queue= */ false,
                         takeUp.lock()),
                 ExtraTerms.NONE);
     }
@@ -169,8 +169,8 @@ final class CommandCodec {
         long secret = in.readLong();
         Request.Acquire acquire = readAcquire(in, OptionsCodec.read(in));
         if (Command.of(acquire).kind() == Command.Kind.ACQUIRE_ABOVE_DECLARED) {
-            // Older nodes reject a mode with more permits than its declared limit, and all nodes
-            // must decode an entry alike.
+            // Older nodes cannot decode a take-up of more permits than the client declares for the
+            // semaphore. Reject it here too, because all nodes must decode an entry identically.
             throw new UnreadableException("a take-up of more permits than are declared");
         }
         return new Request.TakeUp(

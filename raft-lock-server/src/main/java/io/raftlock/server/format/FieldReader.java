@@ -140,14 +140,15 @@ final class FieldReader {
         }
     }
 
-    private ByteBuffer require(int bytes) throws IOException {
-        if (buffer.remaining() < bytes) {
-            refill(bytes);
+    /** Returns the buffer, after ensuring that it has at least {@code byteCount} unread bytes. */
+    private ByteBuffer require(int byteCount) throws IOException {
+        if (buffer.remaining() < byteCount) {
+            refill(byteCount);
         }
         return buffer;
     }
 
-    private void refill(int bytes) throws IOException {
+    private void refill(int byteCount) throws IOException {
         if (in == null) {
             throw new UnreadableException("the bytes end too early");
         }
@@ -156,7 +157,7 @@ final class FieldReader {
         checksumOffset = 0;
         int bytesRead = in.readNBytes(buffer.array(), buffer.position(), buffer.remaining());
         buffer.position(buffer.position() + bytesRead).flip();
-        if (buffer.remaining() < bytes) {
+        if (buffer.remaining() < byteCount) {
             throw new UnreadableException("the bytes end too early");
         }
     }

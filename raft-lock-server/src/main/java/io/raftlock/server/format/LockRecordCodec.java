@@ -25,12 +25,15 @@ import java.util.Map;
  * order.
  *
  * <p>A {@link Claim} is an acquire that holds or waits for a lock. The claim of a lock set appears
- * in the record of each lock in the set. Since format 6, only the first of these records contains
+ * in the record of each lock in the set. Since format 6 ({@link Snapshot#LIFETIMES_FORMAT}), only the first of these records contains
  * the full claim. In every format the claim is decoded into a single object, so that the set's
  * names are not duplicated in memory for each lock.
  *
  * <p>A {@link Handover} is the extra state of a reservation (a hold without a session), or of a
  * hold that has replaced a reservation.
+ *
+ * <p>Each format constant in {@link Snapshot} is named after one of the features that the format
+ * added, so a field may depend on a format whose name seems unrelated to it.
  */
 final class LockRecordCodec {
     /** Written instead of a claim's options to refer to a set in an earlier record. */
@@ -125,6 +128,7 @@ final class LockRecordCodec {
         }
         out.writeLong(hold.deadlineMillis());
         if (hold.claim().lock().terms().isCached()) {
+            // The range of spare tokens, with which the client reacquires its cached lock locally.
             out.writeLong(hold.spare().first());
             out.writeInt(hold.spare().count());
         }
@@ -141,6 +145,7 @@ final class LockRecordCodec {
             out.writeByte(NO_HANDOVER);
             return;
         }
+        // Only a Redis key has a value.
         if (handover.value() != null) {
             out.writeByte(HANDOVER_WITH_VALUE);
             out.writeText(handover.client());
@@ -194,7 +199,7 @@ final class LockRecordCodec {
         List<Grant> holds =
                 SnapshotCodec.readList(
                         isFormatAtLeast(Snapshot.KINDS_FORMAT) ? in.readCount() : 1,
-                        () -> readHold(in, name, false));
+                        () -> readHold(in, name, /* isReplacedReservation= */ false));
         List<Claim> waiters = SnapshotCodec.readList(in.readCount(), () -> readClaim(in, name));
         if (holds.isEmpty() && waiters.isEmpty()) {
             throw new UnreadableException("a lock that nobody holds or waits for");
@@ -245,7 +250,7 @@ final class LockRecordCodec {
                 : new Handover(
                         in.readSharedText(),
                         in.readLong(),
-                        kind == HANDOVER ? null : readHold(in, lock, true));
+                        kind == HANDOVER ? null : readHold(in, lock, /* isReplacedReservation= */ true));
     }
 
     private Claim readClaim(FieldReader in, LockName lock) throws IOException {
