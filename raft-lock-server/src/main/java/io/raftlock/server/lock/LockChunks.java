@@ -104,8 +104,9 @@ final class LockChunks {
     int copyAfter(long sequence, Lock[] destination) {
         int count = 0;
         int first = chunks.isEmpty() ? 0 : indexOfChunkWith(sequence);
-        for (int at = first; at <= chunks.size() && count < destination.length; at++) {
-            LockChunk chunk = at < chunks.size() ? chunks.get(at) : new LockChunk(tail);
+        // The tail is treated as one more chunk after the last.
+        for (int index = first; index <= chunks.size() && count < destination.length; index++) {
+            LockChunk chunk = index < chunks.size() ? chunks.get(index) : new LockChunk(tail);
             count += chunk.copyAfter(sequence, destination, count);
         }
         return count;

@@ -23,6 +23,8 @@ final class LockCommands {
     private final Quotas quotas;
     private final Claims claims;
     private final Waits waits;
+
+    /** Lets a request bypass lock sets that are waiting for a lock that its caller holds. */
     private final SetPassing setPassing;
     private final StoredCommands storedCommands;
     private final ReservationCommands reservations;
@@ -53,15 +55,17 @@ final class LockCommands {
         keys = new KeyCommands(locks, quotas, claims, rules);
     }
 
+    /** Returns the handler for commands on Redis keys. */
     KeyCommands keys() {
         return keys;
     }
 
+    /** Returns the handler for commands on latches and resized semaphores. */
     StoredCommands stored() {
         return storedCommands;
     }
 
-    /** Prepares for the next entry, whose commands add to these notices. */
+    /** Prepares for the next log entry. Its commands append their notices to the given list. */
     void begin(long clockMillis, List<Notice> notices) {
         this.clockMillis = clockMillis;
         this.notices = notices;
@@ -244,7 +248,8 @@ final class LockCommands {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
         Recall forced = session.recalls().forcedRecall(hold.claim().number());
-        // A cached hold can outlast the deadline of its forced release.
+        // An extension must not postpone a forced release. The deadline of that release may already
+        // have passed, because it does not end a cached hold.
         long latestMillis =
                 forced == null ? Long.MAX_VALUE : Math.max(clockMillis, forced.deadlineMillis());
         Grant extendedHold =

@@ -6,9 +6,9 @@ import io.raftlock.protocol.LockName;
 import java.util.List;
 
 /**
- * A lock at one position of the log.
+ * The state of a lock as of one log position.
  *
- * @param holds the holds, oldest first; a mutex has one, or none if a lock set waits for it
+ * @param holds the holds, oldest first; a mutex has at most one, and none while it is kept free for a lock set that is waiting for another lock
  * @param waiters the waiters in the order of the queue
  * @param inheritedLimit the permit count that a semaphore inherited from its oldest claim when its
  *     {@link SemaphoreLimit} was deleted; otherwise 0. It applies while the semaphore stays in use,

@@ -32,7 +32,7 @@ public final class LockScan {
     /** Roughly the number of locks that fit into a response. */
     static final int MAX_LOCKS = 512;
 
-    private final long after;
+    private final long startCursor;
     private final Lock[] locks = new Lock[MAX_LOCKS];
     private int count;
 
@@ -44,33 +44,33 @@ public final class LockScan {
     /** The other locks as of the second read; empty for those that no longer existed. */
     private final Map<Lock, Optional<LockSummary>> rereadSummaries = new LinkedHashMap<>();
 
-    private LockScan(long after) {
-        this.after = after;
+    private LockScan(long startCursor) {
+        this.startCursor = startCursor;
     }
 
     /**
      * Reads the next locks.
      *
-     * @param after the cursor from the previous scan of the same state machine, or 0
-     * @param state runs the given callback while no log entry is being applied
+     * @param startCursor the cursor from the previous scan of the same state machine, or 0
+     * @param stateReader runs the given callback while no log entry is being applied
      */
-    public static LockScan read(long after, Consumer<Consumer<Inventory>> state) {
-        LockScan scan = new LockScan(after);
-        state.accept(inventory -> scan.count = inventory.copyAfter(after, scan.locks));
+    public static LockScan read(long startCursor, Consumer<Consumer<Inventory>> stateReader) {
+        LockScan scan = new LockScan(startCursor);
+        stateReader.accept(inventory -> scan.count = inventory.copyAfter(startCursor, scan.locks));
         scan.classify();
-        state.accept(scan::complete);
+        stateReader.accept(scan::complete);
         return scan;
     }
 
     private void classify() {
-        for (int at = 0; at < count; at++) {
-            Grant hold = locks[at].uncontendedGrant();
+        for (int index = 0; index < count; index++) {
+            Grant hold = locks[index].uncontendedGrant();
             if (hold == null) {
-                rereadSummaries.put(locks[at], Optional.empty());
+                rereadSummaries.put(locks[index], Optional.empty());
             } else {
                 bySession
                         .computeIfAbsent(hold.claim().session(), any -> new ArrayList<>())
-                        .add(locks[at]);
+                        .add(locks[index]);
             }
         }
     }
@@ -91,16 +91,17 @@ public final class LockScan {
 
     /**
      * Offers the scanned locks until the page is full, oldest first. Does not access the state.
-     *
+     * @param filter selects the locks to offer
+     * @param addToPage adds a lock to the page, or returns false if the page is full
      * @return the next cursor, or empty at the end
      */
-    public OptionalLong offer(Predicate<LockName> filter, Predicate<LockSummary> page) {
-        long cursor = after;
-        for (int at = 0; at < count; at++) {
-            if (filter.test(locks[at].name()) && !summary(locks[at]).map(page::test).orElse(true)) {
+    public OptionalLong offer(Predicate<LockName> filter, Predicate<LockSummary> addToPage) {
+        long cursor = startCursor;
+        for (int index = 0; index < count; index++) {
+            if (filter.test(locks[index].name()) && !summary(locks[index]).map(addToPage::test).orElse(true)) {
                 return OptionalLong.of(cursor);
             }
-            cursor = locks[at].sequence();
+            cursor = locks[index].sequence();
         }
         return count < MAX_LOCKS ? OptionalLong.empty() : OptionalLong.of(cursor);
     }

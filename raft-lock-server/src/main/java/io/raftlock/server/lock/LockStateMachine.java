@@ -31,6 +31,8 @@ public final class LockStateMachine {
     private final Availability availability;
     private final Recalls recalls;
     private final Waits waits;
+
+    /** Lets a request bypass lock sets that are waiting for a lock that its caller holds. */
     private final SetPassing setPassing;
     private final Quotas quotas;
     private final Inventory inventory;
@@ -122,11 +124,11 @@ public final class LockStateMachine {
         budget.beginEntry();
         reports.beginEntry(positionOf(index), clockMillis);
         for (Command command : entry.commands()) {
-            LogPosition at = LogPosition.of(index, outcomes.size());
+            LogPosition position = LogPosition.of(index, outcomes.size());
             budget.beginCommand();
-            outcomes.add(apply(at, command));
+            outcomes.add(apply(position, command));
             reports.endCommand();
-            setPassing.afterCommand(at);
+            setPassing.afterCommand(position);
         }
         long firstSpare = epoch.numberAt(LogPosition.of(index, 0)) + outcomes.size();
         recalls.issueSpareTokens(
@@ -139,16 +141,16 @@ public final class LockStateMachine {
         return epoch.numberAt(LogPosition.of(index, 0));
     }
 
-    private Outcome apply(LogPosition at, Command command) {
+    private Outcome apply(LogPosition position, Command command) {
         return switch (command.kind()) {
             case OPEN_SESSION, OPEN_SESSION_OF_USER ->
                     sessionCommands.openSession(
-                            at, (Command.OpenSession) command, isInGracePeriod());
-            case CLOSE_SESSION -> sessionCommands.closeSession(at, (Command.CloseSession) command);
+                            position, (Command.OpenSession) command, isInGracePeriod());
+            case CLOSE_SESSION -> sessionCommands.closeSession(position, (Command.CloseSession) command);
             case EXPIRE_SESSION ->
-                    sessionCommands.expireSession(at, (Command.ExpireSession) command);
+                    sessionCommands.expireSession(position, (Command.ExpireSession) command);
             case CHECKPOINT_TTL -> sessionCommands.checkpointTtl((Command.CheckpointTtl) command);
-            case RESET_TTL -> sessionCommands.resetTtl(at, (Command.ResetTtl) command);
+            case RESET_TTL -> sessionCommands.resetTtl(position, (Command.ResetTtl) command);
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
                     ACQUIRE_WITH_CACHING,
@@ -165,23 +167,23 @@ public final class LockStateMachine {
                     TAKE_UP,
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN ->
-                    applyOnce(at, (Command.Numbered) command);
-            case EXPIRE_HOLD -> claims.expireHold(at, (Command.ExpireHold) command);
+                    applyOnce(position, (Command.Numbered) command);
+            case EXPIRE_HOLD -> claims.expireHold(position, (Command.ExpireHold) command);
             case FORCE_DELETE ->
-                    lockCommands.stored().forceDelete(at, ((Command.ForceDelete) command).name());
+                    lockCommands.stored().forceDelete(position, ((Command.ForceDelete) command).name());
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
                     recalls.forceRelease((Command.ForceRelease) command, clockMillis, notices);
             case SET_QUOTA, SET_QUOTA_OF_STORED -> quotas.set(((Command.SetQuota) command).quota());
             case SET_KEY_LIMITS, SET_KEY_LIMITS_WITH_GRACE ->
                     lockCommands.keys().setLimits(((Command.SetKeyLimits) command).limits());
-            case STAMP -> doDeferredWork(at);
-            case RAISE_FORMAT -> raiseFormat(at, (Command.RaiseFormat) command);
-            case SET_MEMBERSHIP -> setMembership(at, (Command.SetMembership) command);
-            case RESTART_GRACE -> sessionCommands.restartGrace(at, (Command.RestartGrace) command);
-            case CHANGE_USER -> sessionCommands.changeUser(at, (Command.ChangeUser) command);
+            case STAMP -> doDeferredWork(position);
+            case RAISE_FORMAT -> raiseFormat(position, (Command.RaiseFormat) command);
+            case SET_MEMBERSHIP -> setMembership(position, (Command.SetMembership) command);
+            case RESTART_GRACE -> sessionCommands.restartGrace(position, (Command.RestartGrace) command);
+            case CHANGE_USER -> sessionCommands.changeUser(position, (Command.ChangeUser) command);
             case ATTRIBUTED -> {
                 reports.attribute((Command.Attributed) command);
-                yield apply(at, ((Command.Attributed) command).command());
+                yield apply(position, ((Command.Attributed) command).command());
             }
             case ANNOUNCE_CLOCK -> {
                 reports.announce((Command.AnnounceClock) command);
@@ -222,6 +224,7 @@ public final class LockStateMachine {
                 keyLimits());
     }
 
+    /** Returns the read-only queries on Redis keys. */
     public KeyReads keyReads() {
         return keyReads;
     }
@@ -282,23 +285,23 @@ public final class LockStateMachine {
     }
 
     /**
-     * Returns the session's {@linkplain Recall recalls} to include in a keep-alive response; see
-     * {@link SessionRecalls#forKeepAlive}.
+     * Returns the session's {@linkplain Recall recalls} to include in a keep-alive response.
+     *
+     * @param turn selects the page, modulo the number of pages, if the recalls do not fit into one response; see {@link SessionRecalls#forKeepAlive}
      */
     public List<Recall> recalls(SessionId id, long turn) {
         return recalls(id, turn, SessionRecalls.MAX_PER_KEEP_ALIVE);
     }
 
     /**
-     * Like {@link #recalls(SessionId, long)}, with the given page size. If the recalls need several
-     * pages, {@code turn} selects one.
+     * Like {@link #recalls(SessionId, long)}, with the given page size.
      */
     public List<Recall> recalls(SessionId id, long turn, int pageSize) {
         Session session = sessions.find(id);
         return session == null ? List.of() : session.recalls().forKeepAlive(turn, pageSize);
     }
 
-    /** Returns the {@link SpareTokens} of a cached hold; none once the hold has been recalled. */
+    /** Returns the spare tokens of a cached hold, with which its client can reacquire the lock locally. Returns none once the hold has been recalled. */
     public SpareTokens spareTokens(Grant hold) {
         Claim claim = hold.claim();
         return hold.isCached() && sessions.get(claim.session()).recalls().of(claim.number()) == null
@@ -509,13 +512,13 @@ public final class LockStateMachine {
 
     // -- requests that take effect once
 
-    private Outcome applyOnce(LogPosition at, Command.Numbered command) {
+    private Outcome applyOnce(LogPosition position, Command.Numbered command) {
         Request.Numbered request = command.request();
         Session session = sessions.find(request.session());
         if (session == null) {
             return new Outcome.Refused(ErrorCode.SESSION_EXPIRED);
         }
-        sessions.touch(session, at);
+        sessions.touch(session, position);
         if (request.number() <= 0 || request.answeredUpTo() >= request.number()) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
@@ -529,22 +532,22 @@ public final class LockStateMachine {
         }
         Outcome outcome =
                 !access.isOn() || access.mayAcquire(session, command.used())
-                        ? lockCommands.perform(at, session, command)
+                        ? lockCommands.perform(position, session, command)
                         : new Outcome.Refused(ErrorCode.DENIED);
         session.requests().put(request.number(), outcome);
         return outcome;
     }
 
-    private Outcome doDeferredWork(LogPosition at) {
-        claims.admitDeferred(at);
-        lockCommands.stored().expireSome(at, budget);
+    private Outcome doDeferredWork(LogPosition position) {
+        claims.admitDeferred(position);
+        lockCommands.stored().expireSome(position, budget);
         if (rules.letsHoldersBypassSets()) {
-            setPassing.reviewIfDue(at);
+            setPassing.reviewIfDue(position);
         }
         return new Outcome.Done();
     }
 
-    private Outcome raiseFormat(LogPosition at, Command.RaiseFormat raise) {
+    private Outcome raiseFormat(LogPosition position, Command.RaiseFormat raise) {
         if (raise.format() <= rules.format()) {
             return new Outcome.Overtaken();
         }
@@ -555,16 +558,16 @@ public final class LockStateMachine {
         }
         rules.raise(raise.format());
         if (rules.isAtLeastFormat6() && !wasAtLeastFormat6) {
-            Format6Migration.run(at, locks, claims, waits);
+            Format6Migration.run(position, locks, claims, waits);
         }
         return new Outcome.Done();
     }
 
-    private Outcome setMembership(LogPosition at, Command.SetMembership set) {
+    private Outcome setMembership(LogPosition position, Command.SetMembership set) {
         if (set.membership().version() != membership.version()) {
             return new Outcome.Overtaken();
         }
-        membership = set.membership().at(at);
+        membership = set.membership().at(position);
         return new Outcome.Done();
     }
 }

@@ -40,6 +40,7 @@ final class LockTotals {
         return deadlines;
     }
 
+    /** Returns the index of the state that belongs to no session: reservations, latches and resized semaphores. */
     StoredIndex stored() {
         return stored;
     }

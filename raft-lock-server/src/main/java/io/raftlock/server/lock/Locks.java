@@ -41,12 +41,12 @@ final class Locks {
     /** Waiters that the current command may have put into a wait cycle with a lock set. */
     private final List<Claim> newlyBlockedWaiters = new ArrayList<>();
 
-    /** The locks with waiters left for a later entry to grant; see {@link Deferred#admissions}. */
+    /** The locks whose grants were deferred because a log entry's work budget ran out; see {@link Deferred#admissions}. */
     private final LinkedHashSet<LockName> deferred = new LinkedHashSet<>();
 
     private int freeCount;
 
-    /** Rises with each snapshot; see {@link FairQueue}. */
+    /** Incremented by each snapshot. State from an earlier generation may be shared with a snapshot, and is copied before it is modified; see {@link FairQueue}. */
     private long generation;
 
     /** Creates the grant for a waiter whose turn has come. */
@@ -95,6 +95,7 @@ final class Locks {
                 .toList();
     }
 
+    /** Returns the state of the waiting lock sets that other requests have bypassed. */
     SetPasses setPasses() {
         return setPasses;
     }
@@ -115,7 +116,7 @@ final class Locks {
         return waiters;
     }
 
-    /** Returns the locks with grants that exceeded an entry's work budget, in order. */
+    /** Returns the locks whose grants were deferred to a later log entry, in order. */
     Set<LockName> deferred() {
         return deferred;
     }
@@ -305,7 +306,7 @@ final class Locks {
         }
     }
 
-    /** Gives a waiter its locks, which are free, wherever it is in their queues. */
+    /** Grants a waiter its locks regardless of its position in their queues. The locks must be free. */
     void grantOutOfTurn(Grant grant) {
         dequeue(grant.claim());
         add(grant);
@@ -345,7 +346,7 @@ final class Locks {
     }
 
     /**
-     * Grants as many waiters of {@code newVersion} as possible, and stores the result in place of
+     * Grants the lock to as many waiters of {@code newVersion} as possible, and stores the result in place of
      * {@code oldVersion}. Removes the lock if it is no longer in use.
      */
     private void admitAndStore(Lock oldVersion, Lock newVersion, Admission admission) {

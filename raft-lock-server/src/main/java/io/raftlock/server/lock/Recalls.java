@@ -42,10 +42,9 @@ final class Recalls {
     /**
      * Issues the log entry's unused positions as spare tokens to the holds that asked for them.
      * Spare tokens exceed every token granted in the entry, so a hold that has already ended must
-     * not get any. If the lock has waiters, the hold gets tokens only if it is a {@linkplain
-     * Claim#isProxy proxy} for several callers in its client, and it is recalled at once.
+     * not get any. If the lock has waiters, a hold gets tokens only if it is a {@linkplain Claim#isProxy proxy} for several callers in its client. Such a hold is then recalled at once.
      */
-    void issueSpareTokens(SpareTokens spare, List<Notice> notices) {
+    void issueSpareTokens(SpareTokens spareTokens, List<Notice> notices) {
         List<Notice> recallNotices = new ArrayList<>(0);
         for (Claim claim : tokenRequests) {
             Lock lock = locks.find(claim.name());
@@ -53,12 +52,12 @@ final class Recalls {
             Grant hold =
                     lock == null || (hasWaiters && !claim.isProxy()) ? null : lock.grantOf(claim);
             if (hold != null
-                    && !spare.isEmpty()
+                    && !spareTokens.isEmpty()
                     && !hold.hasDeadline()
                     && recallOf(claim) == null) {
-                locks.replace(hold, hold.withSpareTokens(spare));
+                locks.replace(hold, hold.withSpareTokens(spareTokens));
                 if (hasWaiters) {
-                    recallNotices.add(recall(hold, 0, ""));
+                    recallNotices.add(recall(hold, /* graceEndMillis= */ 0, /* reason= */ ""));
                 }
             }
         }
@@ -68,7 +67,7 @@ final class Recalls {
         tokenRequests.clear();
     }
 
-    /** Returns the cached holds that block a request. */
+    /** Returns the cached holds that block a request for the given locks. */
     List<Grant> cachedHolds(List<LockName> wanted) {
         if (locks.totals().cachedCount() == 0) {
             return List.of();
@@ -88,7 +87,7 @@ final class Recalls {
     void recall(List<LockName> wanted, List<Notice> notices) {
         for (Grant hold : cachedHolds(wanted)) {
             if (recallOf(hold.claim()) == null) {
-                notices.add(recall(hold, 0, ""));
+                notices.add(recall(hold, /* graceEndMillis= */ 0, /* reason= */ ""));
             }
         }
     }

@@ -15,36 +15,37 @@ final class RequestBounds {
     private RequestBounds() {}
 
     /** Whether the request's durations, mode and names form a valid combination. */
-    static boolean isValidRequest(LockRequest lock) {
-        long maxHoldMillis = lock.maxHoldMillis();
-        if (lock.terms().isCached()) {
+    static boolean isValidRequest(LockRequest request) {
+        long maxHoldMillis = request.maxHoldMillis();
+        if (request.terms().isCached()) {
             return maxHoldMillis == 0
-                    && isSingleLockWithoutMinHold(lock)
-                    && lock.mode().equals(LockMode.MUTEX);
+                    && isSingleLockWithoutMinHold(request)
+                    && request.mode().equals(LockMode.MUTEX);
         }
         return isDuration(maxHoldMillis)
-                && (isSingleLockWithoutMinHold(lock) || hasValidOptions(lock));
+                && (isSingleLockWithoutMinHold(request) || hasValidOptions(request));
     }
 
     /** Whether the extra acquire options are valid for the request. */
-    static boolean areValidExtras(LockRequest lock, ExtraTerms extras) {
+    static boolean areValidExtras(LockRequest request, ExtraTerms extras) {
+        // HAND_OFF is a flag. Passing a lock between a client's callers requires caching it.
         long handOff = extras.get(ExtraTerm.HAND_OFF);
-        return handOff == 0 || (handOff == 1 && lock.terms().isCached());
+        return handOff == 0 || (handOff == 1 && request.terms().isCached());
     }
 
-    private static boolean isSingleLockWithoutMinHold(LockRequest lock) {
-        return lock.terms().minHoldMillis() == 0 && !lock.isSet();
+    private static boolean isSingleLockWithoutMinHold(LockRequest request) {
+        return request.terms().minHoldMillis() == 0 && !request.isSet();
     }
 
-    private static boolean hasValidOptions(LockRequest lock) {
-        long minHoldMillis = lock.terms().minHoldMillis();
+    private static boolean hasValidOptions(LockRequest request) {
+        long minHoldMillis = request.terms().minHoldMillis();
         boolean isMinHoldValid =
                 minHoldMillis == 0
                         || (isDuration(minHoldMillis)
-                                && canBeReserved(lock)
-                                && (lock.maxHoldMillis() == 0
-                                        || minHoldMillis <= lock.maxHoldMillis()));
-        return isMinHoldValid && (!lock.isSet() || isValidLockSet(lock));
+                                && canBeReserved(request)
+                                && (request.maxHoldMillis() == 0
+                                        || minHoldMillis <= request.maxHoldMillis()));
+        return isMinHoldValid && (!request.isSet() || isValidLockSet(request));
     }
 
     /** Whether this is a valid number of semaphore permits or a valid latch count. */
@@ -56,9 +57,9 @@ final class RequestBounds {
         return millis >= 0 && millis <= ProtocolLimits.MAX_HOLD_MILLIS;
     }
 
-    private static boolean isValidLockSet(LockRequest lock) {
-        List<LockName> names = lock.names();
-        return lock.mode().equals(LockMode.MUTEX)
+    private static boolean isValidLockSet(LockRequest request) {
+        List<LockName> names = request.names();
+        return request.mode().equals(LockMode.MUTEX)
                 && names.size() <= ProtocolLimits.MAX_LOCKS_IN_SET
                 && new LinkedHashSet<>(names).size() == names.size();
     }
@@ -67,7 +68,7 @@ final class RequestBounds {
      * Whether the hold can become a reservation, which outlives its session. Only a hold of a
      * single mutex can.
      */
-    static boolean canBeReserved(LockRequest lock) {
-        return lock.mode().equals(LockMode.MUTEX) && !lock.isSet();
+    static boolean canBeReserved(LockRequest request) {
+        return request.mode().equals(LockMode.MUTEX) && !request.isSet();
     }
 }

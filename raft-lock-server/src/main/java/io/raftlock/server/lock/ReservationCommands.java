@@ -50,7 +50,7 @@ final class ReservationCommands {
         return new Outcome.Granted(hold.token(), untilMillis);
     }
 
-    Outcome takeUp(LogPosition at, Session session, Request.TakeUp takeUp) {
+    Outcome takeUp(LogPosition position, Session session, Request.TakeUp takeUp) {
         LockRequest wanted = takeUp.lock();
         if (!RequestBounds.isValidRequest(wanted)
                 || !RequestBounds.canBeReserved(wanted)
@@ -75,7 +75,8 @@ final class ReservationCommands {
             return quotaRefusal;
         }
         claims.reports().ended(reserved, HoldRecord.Outcome.TAKEN_UP);
-        Grant grant = claims.grant(at, claim);
+        // Since format 6, the new hold remembers the reservation that it replaces.
+        Grant grant = claims.grant(position, claim);
         locks.replace(
                 reserved,
                 rules.tracksHandovers() ? grant.withReplacedReservation(reserved) : grant);

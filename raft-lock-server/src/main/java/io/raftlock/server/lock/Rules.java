@@ -1,8 +1,8 @@
 package io.raftlock.server.lock;
 
 /**
- * Every decision that differs between formats. An entry is applied by the rules of the format that
- * the cluster had at its position, so that old logs replay to the same state, and members of
+ * The state machine behavior that depends on the cluster's <i>format</i>, the version of its log entries and snapshots. An entry is applied by the rules of the format that
+ * the cluster had at the entry's position, so that old logs replay to the same state, and members of
  * different versions agree during an upgrade. Each method describes the current rule, and what the
  * older formats do instead.
  */

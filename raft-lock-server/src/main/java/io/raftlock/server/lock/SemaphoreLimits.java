@@ -57,10 +57,10 @@ final class SemaphoreLimits {
         return byName.isEmpty() ? null : byName.get(name);
     }
 
-    /** Returns the semaphore's resized permit count, or {@code declared} if it has none. */
-    int limitOf(LockName name, int declared) {
+    /** Returns the semaphore's resized permit count, or {@code declaredPermits} if it has none. */
+    int limitOf(LockName name, int declaredPermits) {
         SemaphoreLimit limit = find(name);
-        return limit == null ? declared : limit.permits();
+        return limit == null ? declaredPermits : limit.permits();
     }
 
     List<SemaphoreLimit> snapshot() {

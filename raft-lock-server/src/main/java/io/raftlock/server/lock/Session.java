@@ -55,12 +55,12 @@ final class Session {
     private final TreeSet<Claim> waits = new TreeSet<>(BY_NUMBER);
     private final HoldsByOwner holdsByOwner = new HoldsByOwner(holds);
 
-    /** How many of the holds and waits are {@linkplain Claim#isProxy proxies}. */
+    /** How many of the holds and waits are {@linkplain Claim#isProxy proxies}, which act for a queue of callers inside the client. */
     private int proxyCount;
 
     Session(
             SessionId id,
-            LogPosition at,
+            LogPosition position,
             Command.OpenSession open,
             Usage usage,
             BlockedOwners blockedOwners) {
@@ -72,7 +72,7 @@ final class Session {
         metadata = open.metadata();
         user = open.user();
         requests = new AnsweredRequests();
-        lastCommand = at.value();
+        lastCommand = position.value();
     }
 
     Session(SessionRecord saved, Usage usage, BlockedOwners blockedOwners) {
@@ -127,8 +127,8 @@ final class Session {
     }
 
     /** Restarts the TTL, since a command proves that the session is alive. */
-    void touch(LogPosition at) {
-        lastCommand = at.value();
+    void touch(LogPosition position) {
+        lastCommand = position.value();
         deadlineMillis = 0;
     }
 
@@ -224,7 +224,7 @@ final class Session {
         return List.copyOf(waits);
     }
 
-    /** Returns the first claims: waits before holds, each in the order of the requests. */
+    /** Returns up to {@code maxCount} claims: waits before holds, each in the order of the requests. */
     List<Claim> claims(int maxCount) {
         return Stream.concat(waits.stream(), holds.stream()).limit(maxCount).toList();
     }
@@ -238,7 +238,7 @@ final class Session {
     /**
      * Returns the request number above which this session's waits may delay the release of the
      * hold. Normally this is the hold's own number, because the holder can only be blocked in a
-     * later request. If the session has {@linkplain Claim#isProxy proxies}, it is 0, because the
+     * later request. If the session has {@linkplain Claim#isProxy proxies}, the result is 0, because the
      * holder may be queued in its client behind a proxy that was sent earlier.
      */
     long lowerBoundOfDelayingWaits(Claim hold) {
@@ -277,11 +277,10 @@ final class Session {
     }
 
     /**
-     * Returns a view of the waits numbered from {@code after}, exclusive, to {@code upTo},
-     * inclusive.
+     * Returns a view of the waits whose request numbers are in the given range.
      */
-    Collection<Claim> waitsBetween(long after, long upTo) {
-        return waits.subSet(searchKey(after), false, searchKey(upTo), true);
+    Collection<Claim> waitsBetween(long fromExclusive, long toInclusive) {
+        return waits.subSet(searchKey(fromExclusive), false, searchKey(toInclusive), true);
     }
 
     SessionRecord toRecord() {

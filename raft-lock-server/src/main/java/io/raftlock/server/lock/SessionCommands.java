@@ -41,7 +41,7 @@ final class SessionCommands {
         this.epoch = epoch;
     }
 
-    /** Prepares for the next entry, whose commands add to these notices. */
+    /** Prepares for the next log entry. Its commands append their notices to the given list. */
     void begin(long clockMillis, List<Notice> notices) {
         this.clockMillis = clockMillis;
         this.notices = notices;
@@ -96,6 +96,7 @@ final class SessionCommands {
         return new Outcome.SessionClosed();
     }
 
+    /** Expires the session. The command is stale, and has no effect, if the session has ended or has had another command applied since the leader proposed the expiry. */
     Outcome expireSession(LogPosition at, Command.ExpireSession expire) {
         Session session = sessions.find(expire.session());
         if (session == null || session.lastCommand() != expire.lastCommand()) {
@@ -105,6 +106,7 @@ final class SessionCommands {
         return new Outcome.Done();
     }
 
+    /** Records when a silent session's TTL ends, so that a new leader does not restart the TTL in full. */
     Outcome checkpointTtl(Command.CheckpointTtl checkpoint) {
         Session session = sessions.find(checkpoint.session());
         if (session == null

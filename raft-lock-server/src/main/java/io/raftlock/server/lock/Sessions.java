@@ -155,9 +155,9 @@ final class Sessions {
     }
 
     /** See {@link Session#touch}. */
-    void touch(Session session, LogPosition at) {
+    void touch(Session session, LogPosition position) {
         checkpointCount -= session.hasCheckpoint() ? 1 : 0;
-        session.touch(at);
+        session.touch(position);
     }
 
     List<SessionRecord> snapshot() {
