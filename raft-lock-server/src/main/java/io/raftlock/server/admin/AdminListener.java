@@ -75,8 +75,8 @@ public final class AdminListener implements AutoCloseable {
                         tlsDetector,
                         new HttpServerCodec(),
                         rules,
-                        // The timeouts follow the decoder, so that a partial request does not count
-                        // as activity.
+                        // The timeout handlers come after the decoder, so that a partial request
+                        // does not count as activity.
                         new FirstRequestTimeout(),
                         new ReadTimeoutHandler(IDLE_SECONDS),
                         new AdminConnection(pages, rules));

@@ -21,9 +21,10 @@ import java.util.concurrent.Future;
  * <p>Another attempt at the same acquire may be in progress at another node. Cancelling a granted
  * acquire releases the lock, so an attempt that gives up must not cancel a grant that the other
  * attempt has already reported to the caller. To give up, an attempt cancels the acquire; to
- * accept, it sends a no-op cancel. Both commands use the same {@linkplain RequestNumber#spare spare
- * request number}, so the cluster executes only the first to arrive. A keep-alive then reveals
- * which one that was: its response lists the acquire as granted, or as <em>gone</em> (ended).
+ * accept, it sends a no-op cancel. Both commands use the {@linkplain RequestNumber#spare spare
+ * request number} that is reserved for this acquire. The cluster deduplicates requests by number,
+ * so it executes only the first to arrive. A keep-alive then reveals which one that was: its
+ * response lists the acquire as granted, or as <em>gone</em> (ended).
  *
  * <p>If the caller disconnects or wants to keep its place in the queue, the attempt leaves the
  * acquire unsettled. The leader then cancels the acquire with the spare number, unless a retry
@@ -50,7 +51,7 @@ final class Acquisition {
     private final LockRequest lockRequest;
     private final boolean keepsPlaceInQueue;
 
-    /** Completes when the wait is over: with true if the lock was granted. */
+    /** Completes when the wait is over. The result is true if a grant ended the wait. */
     private final CompletableFuture<Boolean> waitResult = new CompletableFuture<>();
 
     /** The cluster's reason for ending the wait, or null if it gave none. */
@@ -117,20 +118,20 @@ final class Acquisition {
                         failure -> {
                             throw ApiError.of(failure).asUnknownOutcome();
                         })
-                .thenApply(settled -> outcome(settled.orElseThrow(this::stillWaitingError)));
+                .thenApply(keptAlive -> outcome(keptAlive.orElseThrow(this::stillWaitingError)));
     }
 
     /**
-     * Returns the keep-alive response that shows how the acquire was settled, or empty if it was
-     * left unsettled.
+     * Settles the acquire, or leaves it for the caller's retry. Returns the keep-alive response
+     * that shows how the acquire was settled, or empty if it was left unsettled.
      */
     private CompletableFuture<Optional<Response.KeptAlive>> settleOrLeaveForRetry(
             boolean isGranted) {
         if (isGranted && !call.disconnected().isDone()) {
             return settleAndConfirm(true);
         }
-        // The keep-alive detects a grant whose push is late, and restarts the reconnect grace
-        // period.
+        // The lock may have been granted although the leader's notification has not arrived yet.
+        // The keep-alive detects such a grant, and also restarts the reconnect grace period.
         return keepAlive()
                 .thenCompose(
                         keptAlive -> {
@@ -150,6 +151,7 @@ final class Acquisition {
         return settle(isGranted).thenCompose(settled -> keepAlive()).thenApply(Optional::of);
     }
 
+    /** Handles a push, which is a notification that the leader sends without being asked. */
     private void onPush(Response push) {
         if (push instanceof Response.Granted granted
                 && granted.grant().number() == number.value()) {
@@ -175,9 +177,9 @@ final class Acquisition {
                         });
     }
 
-    private void onRefused(ApiError why) {
-        if (REPORTED_REFUSALS.stream().anyMatch(why::is)) {
-            refusal = why;
+    private void onRefused(ApiError error) {
+        if (REPORTED_REFUSALS.stream().anyMatch(error::is)) {
+            refusal = error;
         }
         waitResult.complete(false);
     }

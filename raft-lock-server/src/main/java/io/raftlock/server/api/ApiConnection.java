@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 /** Serves the requests of one HTTP connection, one at a time. Owned by the API's thread. */
 final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     /**
-     * The total time that a caller has to read a response and send its next request, even if bytes
-     * keep trickling.
+     * The total time that a caller has to read a response and send its next request. Partial
+     * progress does not restart the timer.
      */
     static final long IDLE_SECONDS = 30;
 
@@ -32,7 +32,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
      * Completes if the caller disconnects. Non-null from a request's arrival until its response is
      * written.
      */
-    private @Nullable CompletableFuture<Boolean> disconnected;
+    private @Nullable CompletableFuture<Boolean> currentRequestAbandoned;
 
     private boolean isLastRequest;
     private boolean lacksTls;
@@ -56,15 +56,15 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
                 .addListener(
                         closed -> {
                             stopIdleTimer();
-                            if (disconnected != null) {
-                                disconnected.complete(true);
+                            if (currentRequestAbandoned != null) {
+                                currentRequestAbandoned.complete(true);
                             }
                         });
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
-        if (disconnected != null || isLastRequest) {
+        if (currentRequestAbandoned != null || isLastRequest) {
             // Drop a pipelined request. The caller resends it once the connection has closed.
             isLastRequest = true;
             rules.acceptNoMore();
@@ -73,12 +73,12 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
         stopIdleTimer();
         connections.markBusy(ctx.channel());
-        CompletableFuture<Boolean> callerDisconnected = new CompletableFuture<>();
-        disconnected = callerDisconnected;
+        CompletableFuture<Boolean> requestAbandoned = new CompletableFuture<>();
+        currentRequestAbandoned = requestAbandoned;
         isLastRequest = rules.isLastRequest();
         ApiError error = validate(request);
         if (error == null) {
-            routes.answer(ctx.channel(), request, callerDisconnected)
+            routes.answer(ctx.channel(), request, requestAbandoned)
                     .thenAccept(response -> send(ctx, response));
         } else {
             // Close after any error except an oversized body. Closing while that body is still
@@ -113,7 +113,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         ctx.writeAndFlush(response)
                 .addListener(
                         written -> {
-                            disconnected = null;
+                            currentRequestAbandoned = null;
                             if (!written.isSuccess()) {
                                 ctx.close();
                             } else if (isLastRequest) {

@@ -55,7 +55,8 @@ public final class ApiListener implements AutoCloseable {
                 Math.max(1, config.limits().connections() / (ProtocolLimits.MAX_MEMBERS + 1));
         Gateway gateway = new Gateway(connector, new Links(node.gateway(), connector, maxLinks));
         endpoints.addAll(new SessionEndpoints(gateway).all());
-        // Keep some connections free for the releases that waiters depend on.
+        // Waiting acquires may use only three quarters of the connections, so that holders can
+        // still connect to release their locks.
         endpoints.addAll(new LockEndpoints(gateway, maxConnections - maxConnections / 4).all());
         endpoints.addAll(new OperatorEndpoints(gateway).all());
         endpoints.addAll(new HistoryEndpoints(gateway, connector).all());
@@ -70,14 +71,14 @@ public final class ApiListener implements AutoCloseable {
      */
     public void open(InetSocketAddress address) throws IOException {
         connector.open();
-        ChannelFuture bound =
+        ChannelFuture bindResult =
                 Sockets.server()
                         .group(loops)
                         .childHandler(new Initializer(this::accept))
                         .bind(address)
                         .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException(bound.cause().getMessage(), bound.cause());
+        if (!bindResult.isSuccess()) {
+            throw new IOException(bindResult.cause().getMessage(), bindResult.cause());
         }
     }
 

@@ -13,7 +13,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpContentException;
 
 /**
- * Aggregates a request body. An oversized body is skipped, and its request is passed on as failed.
+ * Aggregates a request body. An oversized body is skipped, and the next handler receives a
+ * placeholder request with a failed decoder result.
  */
 final class BoundedBody extends HttpObjectAggregator {
     /**

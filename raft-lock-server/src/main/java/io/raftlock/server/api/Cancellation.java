@@ -27,7 +27,7 @@ final class Cancellation {
                 modes.stream()
                         .map(mode -> RequestNumber.ofAcquire(call.fields(), "acquireId", mode))
                         .toList();
-        // Validate the field before anything is sent.
+        // Validate the request id before anything is sent.
         RequestNumber.id(call.fields(), "requestId");
     }
 
@@ -76,8 +76,10 @@ final class Cancellation {
     }
 
     /**
-     * Cancels in advance using the acquire's {@linkplain RequestNumber#spare spare number}. Using
-     * that number rather than a new one keeps the session's stored responses within their limit.
+     * Cancels an acquire that may not have reached the leader yet. The cancel request uses the
+     * acquire's {@linkplain RequestNumber#spare spare number}. The cluster stores a response for
+     * each request number, so using new numbers could exceed the session's limit on stored
+     * responses.
      */
     private CompletableFuture<Response> cancelInAdvance(RequestNumber acquire) {
         long answeredUpTo =

@@ -53,7 +53,9 @@ final class Gateway {
         this.links = links;
     }
 
-    /** Sends a request that needs no attached session. */
+    /**
+     * Sends a request without first attaching a session to the link (the connection to the leader).
+     */
     CompletableFuture<Response> ask(HttpCaller caller, Request request) {
         SessionSecret secret = null;
         if (request instanceof Request.OpenSession open) {
@@ -64,6 +66,7 @@ final class Gateway {
         return new Exchange(caller, secret, null, request).start();
     }
 
+    /** Attaches the session to a link if necessary, and sends the request on that link. */
     CompletableFuture<Response> ask(HttpCaller caller, SessionKey session, Request request) {
         return new Exchange(caller, session.secret(), session, request).start();
     }
@@ -190,11 +193,11 @@ final class Gateway {
                 link.onPush(pushDispatcher(session.secret()));
                 link.attach(session.id(), session.secret())
                         .thenAccept(
-                                attached -> {
-                                    if (attached instanceof Response.Attached) {
+                                attachResponse -> {
+                                    if (attachResponse instanceof Response.Attached) {
                                         send(link);
                                     } else {
-                                        discardLink(link, attached);
+                                        discardLink(link, attachResponse);
                                     }
                                 });
             }
@@ -221,8 +224,10 @@ final class Gateway {
         }
 
         /**
-         * Returns whether to close the link. A link whose session has ended wastes the caller's
-         * quota, and reconnecting after a refusal gets the credentials checked again.
+         * Returns whether to close the link. A link is closed when its session has ended, because
+         * it would still count toward the caller's connection quota. It is also closed when a
+         * request without a session is refused, so that the next request reconnects and the leader
+         * checks the credentials again.
          */
         private boolean shouldCloseLink(Response answer) {
             return answer instanceof Response.SessionClosed

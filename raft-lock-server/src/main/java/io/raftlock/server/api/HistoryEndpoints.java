@@ -70,6 +70,10 @@ final class HistoryEndpoints {
                 .thenApply(HistoryJson::page);
     }
 
+    /**
+     * Merges other nodes' records into the leader's page, if the page covers a period that the
+     * leader did not record.
+     */
     private CompletableFuture<Response.History> fillGapsFromOtherNodes(
             Response.History page, HttpCaller caller, Request.ReadHistory request) {
         int maxHolds = request.most();
@@ -97,16 +101,16 @@ final class HistoryEndpoints {
         if (fields.has("name") && fields.has("prefix")) {
             throw ApiError.malformed("found \"name\" and \"prefix\", expected at most one of them");
         }
-        long since = time(fields, "since");
-        long until = time(fields, "until");
-        if (until != 0 && until < since) {
+        long sinceMillis = time(fields, "since");
+        long untilMillis = time(fields, "until");
+        if (untilMillis != 0 && untilMillis < sinceMillis) {
             throw Fields.invalidField("until", "no earlier than \"since\"");
         }
         return new HistoryQuery(
                 fields.has("name") ? fields.name().value() : fields.text("prefix", ""),
-                !fields.has("name"),
-                since,
-                until,
+                /* isPrefix= */ !fields.has("name"),
+                sinceMillis,
+                untilMillis,
                 fields.text("client", ""),
                 fields.has("token") ? fields.token() : 0,
                 fields.has("lost")
@@ -140,7 +144,7 @@ final class HistoryEndpoints {
     private CompletableFuture<ObjectNode> top(Call call) {
         Fields fields = call.fields();
         String measureName = fields.text("by", LockActivity.Measure.GRANTS.word());
-        LockActivity.Measure by =
+        LockActivity.Measure sortMeasure =
                 Arrays.stream(LockActivity.Measure.values())
                         .filter(measure -> measure.word().equals(measureName))
                         .findFirst()
@@ -150,7 +154,7 @@ final class HistoryEndpoints {
                 new Request.ListBusiest(
                         call.caller().adminSecret(),
                         fields.text("prefix", ""),
-                        by,
+                        sortMeasure,
                         (int) fields.number("limit", 1, MAX_LOCKS, DEFAULT_LOCKS));
         return gateway.ask(call.caller(), request)
                 .thenApply(busiest -> HistoryJson.busiest((Response.Busiest) busiest));

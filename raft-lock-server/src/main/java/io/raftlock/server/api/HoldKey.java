@@ -31,12 +31,13 @@ record HoldKey(long number, long token, LockName name) {
         }
     }
 
+    /** Encodes this key as the opaque string that the caller stores and {@link #parse} reads. */
     String text() {
-        byte[] lock = name.value().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES + lock.length);
+        byte[] nameBytes = name.value().getBytes(StandardCharsets.UTF_8);
+        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES + nameBytes.length);
         return Base64.getUrlEncoder()
                 .withoutPadding()
-                .encodeToString(bytes.putLong(number).putLong(token).put(lock).array());
+                .encodeToString(bytes.putLong(number).putLong(token).put(nameBytes).array());
     }
 
     /**

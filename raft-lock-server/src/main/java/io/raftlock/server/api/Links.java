@@ -128,8 +128,8 @@ final class Links {
     }
 
     /**
-     * Returns how many sessions may wait for locks at once. The remaining links are kept for the
-     * releases that the waiting sessions depend on.
+     * Returns how many sessions may wait for locks at once. A quarter of the links is kept for
+     * other requests, so that holders can still release their locks.
      */
     int maxWaitingSessions() {
         return maxLinks - maxLinks / 4;

@@ -58,9 +58,9 @@ final class OperatorEndpoints {
                 Endpoint.post("/v1/end-session", this::endSession, "id", "reason"));
     }
 
-    /** Sends the request with the caller's admin secret, if any. */
-    private CompletableFuture<Response> ask(Call call, Function<String, Request> request) {
-        return gateway.ask(call.caller(), request.apply(call.caller().adminSecret()));
+    /** Builds a request from the caller's admin secret, which may be empty, and sends it. */
+    private CompletableFuture<Response> ask(Call call, Function<String, Request> requestForSecret) {
+        return gateway.ask(call.caller(), requestForSecret.apply(call.caller().adminSecret()));
     }
 
     private CompletableFuture<ObjectNode> validate(Call call) {
@@ -78,6 +78,10 @@ final class OperatorEndpoints {
                                         .put("status", status));
     }
 
+    /**
+     * Returns "current" if the token belongs to a holder of the lock, "stale" if it is taken to be
+     * from an earlier hold, and otherwise "unknown".
+     */
     private static String tokenStatus(long token, Response.LockDetails lock) {
         List<LockParty> holders = lock.holders();
         if (holders.stream().anyMatch(each -> each.token() <= token && token <= each.lastToken())) {
@@ -181,8 +185,8 @@ final class OperatorEndpoints {
     }
 
     /**
-     * Logs the caller's address, because a remote leader's audit log shows only this node's
-     * address.
+     * Writes the action and the caller's address to the audit log, and returns an empty response
+     * body. If another node is the leader, its audit log shows only this node's address.
      */
     private static ObjectNode auditAndReply(Call call, String action) {
         AUDIT.info("{} was requested over HTTP from {}", action, call.caller().host());

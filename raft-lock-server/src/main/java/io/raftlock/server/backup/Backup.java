@@ -36,7 +36,10 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
 
     private static final int FORMAT = 1;
 
-    /** The length of the magic number and the format version. */
+    /**
+     * The length of the file's <em>head</em>: the magic number and the format version with which
+     * the header begins.
+     */
     public static final int HEAD_BYTES = Long.BYTES + 1;
 
     public static Backup of(String cluster, Instant taken, Snapshot state) {
@@ -71,14 +74,14 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
     /**
      * Reads a backup from an open file.
      *
-     * @param name the file name to use in error messages
+     * @param fileName the file name to use in error messages
      */
-    public static Backup read(String name, FileChannel channel)
+    public static Backup read(String fileName, FileChannel channel)
             throws IOException, BackupException {
         byte[] head = new byte[(int) Math.min(HEAD_BYTES, channel.size())];
         channel.map(FileChannel.MapMode.READ_ONLY, 0, head.length).get(head);
-        requireHead(name, head);
-        return read(name, channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size()));
+        requireHead(fileName, head);
+        return read(fileName, channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size()));
     }
 
     /**
@@ -86,35 +89,35 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
      *
      * @param head the first {@link #HEAD_BYTES} bytes of the file, or all of them if it is shorter
      */
-    public static void requireHead(String file, byte[] head) throws BackupException {
+    public static void requireHead(String fileName, byte[] head) throws BackupException {
         ByteBuffer bytes = ByteBuffer.wrap(head);
         if (head.length < HEAD_BYTES || bytes.getLong(0) != MAGIC) {
             throw new BackupException(
                     "%s is %s: use a file written by \"raft-lock backup\""
                             .formatted(
-                                    file, head.length == 0 ? "empty" : "not a raft-lock backup"));
+                                    fileName, head.length == 0 ? "empty" : "not a raft-lock backup"));
         }
         int format = Byte.toUnsignedInt(bytes.get(Long.BYTES));
         if (format > FORMAT) {
             throw new BackupException(
                     ("%s has format %d, but this version supports formats up to %d: restore it"
                                     + " with the version that made it, or a newer one")
-                            .formatted(file, format, FORMAT));
+                            .formatted(fileName, format, FORMAT));
         }
     }
 
-    private static Backup read(String file, ByteBuffer bytes) throws IOException, BackupException {
-        int end = bytes.remaining() - Integer.BYTES;
+    private static Backup read(String fileName, ByteBuffer bytes) throws IOException, BackupException {
+        int checksumOffset = bytes.remaining() - Integer.BYTES;
         CRC32C checksum = new CRC32C();
-        checksum.update(bytes.slice(0, end));
-        if (bytes.getInt(end) != (int) checksum.getValue()) {
-            throw damagedFileException(file, null);
+        checksum.update(bytes.slice(0, checksumOffset));
+        if (bytes.getInt(checksumOffset) != (int) checksum.getValue()) {
+            throw damagedFileException(fileName, null);
         }
         try (DataInputStream in =
                 new DataInputStream(
                         new ByteBufInputStream(
                                 Unpooled.wrappedBuffer(
-                                        bytes.slice(Long.BYTES + 1, end - Long.BYTES - 1))))) {
+                                        bytes.slice(Long.BYTES + 1, checksumOffset - Long.BYTES - 1))))) {
             return new Backup(
                     in.readUTF(),
                     Instant.ofEpochMilli(in.readLong()),
@@ -122,16 +125,16 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
                     SnapshotCodec.read(in, Formats.NEWEST));
         } catch (FutureFormatException newerFormat) {
             throw new BackupException(
-                    "%s: %s".formatted(file, newerFormat.getMessage()), newerFormat);
+                    "%s: %s".formatted(fileName, newerFormat.getMessage()), newerFormat);
         } catch (DamagedSnapshotException damage) {
-            throw damagedFileException(file, damage);
+            throw damagedFileException(fileName, damage);
         }
     }
 
-    private static BackupException damagedFileException(String file, @Nullable Exception cause) {
+    private static BackupException damagedFileException(String fileName, @Nullable Exception cause) {
         return new BackupException(
                 "%s is truncated or damaged: copy it here again, or use an older backup"
-                        .formatted(file),
+                        .formatted(fileName),
                 cause);
     }
 }

@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 
 /**
  * Serves backups to operators in parts. Each backup is spooled to a file in the data directory. The
- * file is deleted after a minute without reads. A fully read file is also deleted when the next
- * backup begins. A dedicated thread owns the files; requests may come from any thread.
+ * file is deleted after one to two minutes without reads. A fully read file is also deleted when
+ * the next backup begins. A dedicated thread owns the files; requests may come from any thread.
  */
 public final class Backups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
@@ -36,7 +36,9 @@ public final class Backups implements AutoCloseable {
      */
     static final int PART_BYTES = 60_000;
 
+    /** The maximum number of backups that can be downloaded at once. */
     static final int MAX_OPEN = 4;
+
     private static final Duration MAX_IDLE = Duration.ofMinutes(1);
 
     private final String cluster;
@@ -74,32 +76,32 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
-     * Responds with the requested part. A new backup includes everything committed before the
-     * request.
+     * Responds with the requested part. A backup id of 0 starts a new backup, which includes
+     * everything committed before the request.
      */
-    public void read(Request.ReadBackup request, Consumer<Response> answer) {
+    public void read(Request.ReadBackup request, Consumer<Response> responder) {
         if (request.backup() != 0) {
             runOnBackupThread(
-                    () -> answer.accept(readPart(request.backup(), request.offset())), answer);
+                    () -> responder.accept(readPart(request.backup(), request.offset())), responder);
         } else if (log.isLeading()) {
             log.confirmLeadership(
                     isConfirmed -> {
                         if (isConfirmed) {
-                            runOnBackupThread(() -> answer.accept(startBackup()), answer);
+                            runOnBackupThread(() -> responder.accept(startBackup()), responder);
                         } else {
-                            answer.accept(new Response.NotLeader(""));
+                            responder.accept(new Response.NotLeader(""));
                         }
                     });
         } else {
-            answer.accept(new Response.NotLeader(""));
+            responder.accept(new Response.NotLeader(""));
         }
     }
 
-    private void runOnBackupThread(Runnable task, Consumer<Response> answer) {
+    private void runOnBackupThread(Runnable task, Consumer<Response> responder) {
         try {
             executor.execute(task);
         } catch (RejectedExecutionException stopping) {
-            answer.accept(new Response.NotLeader(""));
+            responder.accept(new Response.NotLeader(""));
         }
     }
 
