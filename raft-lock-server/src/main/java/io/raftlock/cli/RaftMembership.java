@@ -68,7 +68,8 @@ record RaftMembership(
 
     /**
      * Returns the raft addresses of members that cannot be queried, because neither the
-     * configuration nor the cluster has their client addresses.
+     * configuration nor the cluster has their client addresses. Empty if the raft address of any
+     * queried endpoint is unknown.
      */
     List<String> unqueryableAddresses() {
         if (replicated.isPresent()

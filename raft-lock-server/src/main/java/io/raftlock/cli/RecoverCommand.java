@@ -71,6 +71,7 @@ final class RecoverCommand implements Callable<Integer> {
                             savedState.state(),
                             savedState.state().highestToken(),
                             savedState.lastWritten());
+            // The new cluster's fencing tokens start above this value.
             long epochBase = foundingOptions.epochBase(survivingState);
             long graceMillis = foundingOptions.graceMillis(founder, survivingState);
             printSavedState(config, savedState, output.messageWriter());
@@ -128,7 +129,7 @@ final class RecoverCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.CANNOT_START, "not confirmed, so nothing was changed");
         }
-        // A node may have been started while the prompt was waiting.
+        // Probe the members again: one may have been started while the prompt was waiting.
         foundingOptions.requireNoneRunning(nodeConfig, GroupSetup.census(nodeConfig));
     }
 

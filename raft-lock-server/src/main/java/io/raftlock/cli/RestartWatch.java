@@ -43,7 +43,8 @@ final class RestartWatch {
     }
 
     boolean hasRestarted() {
-        // Read this first: only a response after the old connection closed proves a new process.
+        // Check the old connection before opening a new one. A response proves a restart only if
+        // the old connection had already closed.
         boolean isOldConnectionClosed =
                 initialObservation.filter(old -> old.connection().isOpen()).isEmpty();
         Optional<Observation> newObservation = observe();

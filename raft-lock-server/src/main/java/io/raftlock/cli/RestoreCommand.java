@@ -55,6 +55,7 @@ final class RestoreCommand implements Callable<Integer> {
             FoundingOptions.SurvivingState survivingState =
                     new FoundingOptions.SurvivingState(
                             backup.state(), backup.highestToken(), backup.taken());
+            // The new cluster's fencing tokens start above this value.
             long epochBase = foundingOptions.epochBase(survivingState);
             try (Founder founder = Founder.open(nodeConfig)) {
 

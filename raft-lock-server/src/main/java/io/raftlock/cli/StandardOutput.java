@@ -60,15 +60,16 @@ final class StandardOutput extends OutputStream {
 
     /**
      * Returns the exit code for the process: the command's exit code, unless the command succeeded
-     * but its output was lost. Reports a failed write, except to a pipe.
+     * but its output was lost. Reports a failed write on standard error, unless the output is a pipe or a socket.
      */
     int exitCode(int commandExitCode) {
         if (failure == null
                 || (commandExitCode != ExitCode.OK && commandExitCode != ExitCode.OUTPUT_CLOSED)) {
             return commandExitCode;
         }
-        if (isPipe()) {
-            // A reader such as "grep -q" exits when it has seen enough.
+        if (isPipeOrSocket()) {
+            // A reader such as "grep -q" closes the pipe once it has seen enough, so a failed write
+            // is an error only if nothing was written.
             return hasWritten ? commandExitCode : ExitCode.OUTPUT_CLOSED;
         }
         System.err.printf(
@@ -77,7 +78,7 @@ final class StandardOutput extends OutputStream {
         return ExitCode.OUTPUT_CLOSED;
     }
 
-    private static boolean isPipe() {
+    private static boolean isPipeOrSocket() {
         try {
             int type =
                     (Integer) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode")

@@ -23,8 +23,7 @@ final class StatusProbe implements AutoCloseable {
     private final NodeCalls calls;
 
     /**
-     * Whether this program's network and TLS code is known to be loaded, because a round has ended
-     * or a node has responded promptly. Also set by the event loop.
+     * Whether this program's network and TLS code is known to be loaded, because a round of queries has finished or a node has responded promptly. Written by both the calling thread and the event loop.
      */
     private volatile boolean isWarm;
 
@@ -103,7 +102,8 @@ final class StatusProbe implements AutoCloseable {
 
     private CompletableFuture<NodeAnswer> ask(Endpoint endpoint) {
         CompletableFuture<Response> status = askStatus(endpoint);
-        // A stalled disk can block this request, which must not hide the node's other responses.
+        // A stalled disk can block this request. It is optional, so that a timeout does not hide
+        // the node's other responses.
         CompletableFuture<Optional<Members>> members =
                 askOptional(endpoint, new Request.Members(), Members.class);
         CompletableFuture<Optional<Membership>> membership =
@@ -147,9 +147,8 @@ final class StatusProbe implements AutoCloseable {
     }
 
     /**
-     * Sends a request once {@code status} has arrived, so that their TLS handshakes do not compete.
-     * The result is empty if the node does not support the request. It fails if two attempts get no
-     * response: a slow node must not pass for an old one, whose health is not checked.
+     * Sends a request once {@code status} has arrived, so that its TLS handshake does not delay the status request.
+     * The result is empty if the node does not support the request. If two attempts get no response, the future fails. An empty result would make a slow node look as if it ran an older version, and its health would not be checked.
      */
     private <T extends Response> CompletableFuture<Optional<T>> askDetail(
             CompletableFuture<Response> status,

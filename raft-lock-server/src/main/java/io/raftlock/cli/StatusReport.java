@@ -25,8 +25,7 @@ record StatusReport(List<NodeAnswer> answers) {
     }
 
     /**
-     * Returns a copy without unreachable non-members. A configuration file lists removed members
-     * until someone edits it.
+     * Returns a copy without unreachable non-members. Such nodes are queried because a configuration file still lists a removed member until someone edits the file.
      */
     StatusReport withoutFormerMembers() {
         RaftMembership members = membership();
@@ -173,7 +172,7 @@ record StatusReport(List<NodeAnswer> answers) {
 
     /**
      * Whether the node with this id was definitely not queried. Returns false if an unreachable
-     * node has an unknown id, because it could be that node.
+     * node has an unknown id, because its id could be the given one.
      */
     private boolean wasNotQueried(String id) {
         return !id.isEmpty()

@@ -19,6 +19,7 @@ final class StoredKindOption {
             description = "Only entries of this kind: ${COMPLETION-CANDIDATES}. Default: all.")
     private StoredSummary.@Nullable Kind selectedKind;
 
+    /** Whether all kinds are included, because {@code --kind} was not given. */
     boolean isAny() {
         return selectedKind == null;
     }

@@ -21,9 +21,9 @@ record UserList(List<User> users) {
         List<User> users = new ArrayList<>();
         List<User> page;
         do {
-            String lastName = users.isEmpty() ? "" : users.get(users.size() - 1).name();
+            String cursor = users.isEmpty() ? "" : users.get(users.size() - 1).name();
             page =
-                    leader.ask(new Request.ListUsers(secret, lastName), Response.Users.class)
+                    leader.ask(new Request.ListUsers(secret, cursor), Response.Users.class)
                             .users();
             users.addAll(page);
         } while (!page.isEmpty());
@@ -54,6 +54,7 @@ record UserList(List<User> users) {
     }
 
     private static String credentialType(User user) {
+        // The user "anyone" stands for unauthenticated callers.
         if (user.name().equals("anyone")) {
             return "nothing";
         }
