@@ -46,7 +46,10 @@ final class Words {
         return true;
     }
 
-    /** Parses an integer as Redis does, refusing a plus sign, leading zeros and negative zero. */
+    /**
+     * Parses an integer as Redis does, refusing a plus sign, leading zeros and negative zero.
+     * Unlike Redis, this method accepts at most {@link #MAX_DIGITS} digits.
+     */
     static long integer(String word) {
         int first = word.startsWith("-") ? 1 : 0;
         int digits = word.length() - first;

@@ -3,8 +3,9 @@ package io.raftlock.server.session;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The clock for hold time limits and {@linkplain TtlCheckpoints TTL checkpoints}. It advances from
- * the last timestamp in the log with the leader's monotonic clock, so it never goes backwards,
+ * The clock for hold time limits and {@linkplain TtlCheckpoints TTL checkpoints}. It starts at the
+ * last timestamp in the log and advances at the rate of the leader's monotonic clock. It therefore
+ * never goes backwards,
  * never runs faster than real time, and stops while there is no leader. Written by the apply
  * thread, read by any thread.
  */

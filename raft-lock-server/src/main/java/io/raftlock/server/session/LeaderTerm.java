@@ -158,9 +158,11 @@ final class LeaderTerm {
     }
 
     /**
-     * Resumes a term that this node has already led. There has been no other leader in between, so
-     * this node's earlier checkpoints and expiries may still be in flight and missing from the
-     * state. A session's keep-alives are therefore acknowledged only after a reset of its TTL has
+     * Resumes a term that this node has already led, as after a failed leadership transfer. There
+     * has been no other leader in between, so
+     * checkpoints and expiries that this node proposed earlier may still commit, although the state
+     * does not show them yet. A session's keep-alives are therefore acknowledged only after a reset
+     * of its TTL has
      * committed.
      */
     void resume(List<SessionRecord> openSessions) {
@@ -419,7 +421,8 @@ final class LeaderTerm {
 
     /**
      * Proposes a timestamp entry if the state machine has deferred work, or if the log is idle
-     * while a deadline is pending. This bounds how far a failover can extend a hold's time limit.
+     * while a deadline is pending. A new leader restarts the cluster clock from the last timestamp
+     * in the log, so regular timestamps bound how far a failover can extend a hold's time limit.
      */
     void proposeStampIfDue(long clockMillis) {
         if (isStampInFlight || !log.read(state -> isStampDue(state, clockMillis))) {

@@ -34,10 +34,10 @@ public final class LeaderTime {
      * Records a tick.
      *
      * @param pausedNanos how long the process was paused since the last tick
-     * @param nextTickNanos the maximum time until the next tick
+     * @param maxIntervalNanos how far leader time may advance before the next tick
      */
-    void recordTick(long nowNanos, long pausedNanos, long nextTickNanos) {
+    void recordTick(long nowNanos, long pausedNanos, long maxIntervalNanos) {
         long totalPausedNanos = lastTick.pausedNanos + pausedNanos;
-        lastTick = new Tick(totalPausedNanos, nowNanos - totalPausedNanos + nextTickNanos);
+        lastTick = new Tick(totalPausedNanos, nowNanos - totalPausedNanos + maxIntervalNanos);
     }
 }

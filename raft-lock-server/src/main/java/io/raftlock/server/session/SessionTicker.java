@@ -203,8 +203,8 @@ public final class SessionTicker {
         long leaderNanos = leaderTime.at(nowNanos);
         boolean isSuspensionOver = nowNanos - expirySuspendedUntilNanos >= 0;
         if (isSuspensionOver || leaderNanos - lastReviewNanos > MAX_REVIEW_GAP_NANOS) {
-            // Keep-alives from the last pause may be unread, so check deadlines against a time
-            // before that pause.
+            // While expiry is suspended, keep-alives that arrived during the last pause may still
+            // be unread, so deadlines are checked against the time of the previous review.
             term.reviewSessions(isSuspensionOver ? leaderNanos : lastReviewNanos);
             lastReviewNanos = leaderNanos;
         }

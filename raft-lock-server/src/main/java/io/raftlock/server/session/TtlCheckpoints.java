@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
  * long the leader has not heard from a session, and a TTL reset clears the checkpoint. The next
  * leader gives a checkpointed session only its remaining TTL. The session's keep-alives are
  * therefore acknowledged only after a TTL reset has committed; otherwise, if this leader crashed
- * before the commit, the next could expire a session that its client still relies on.
+ * before the commit, the next leader could expire a session that its client still relies on.
  *
  * <p>Owned by the tick thread.
  */
@@ -60,6 +60,7 @@ final class TtlCheckpoints {
         uncertainSessions.add(session);
     }
 
+    /** Whether the session has a checkpoint, either committed or proposed. */
     boolean contains(SessionId session) {
         return checkpointedSessions.contains(session);
     }

@@ -18,9 +18,10 @@ final class Der {
     private static final int GENERALIZED_TIME = 0x18;
     private static final int SEQUENCE = 0x30;
 
-    /** The context-specific tags, for primitive and for constructed values. */
+    /** The base of the context-specific tags for primitive values. */
     private static final int CONTEXT = 0x80;
 
+    /** The base of the context-specific tags for constructed values. */
     private static final int CONTEXT_SEQUENCE = 0xA0;
 
     private static final DateTimeFormatter TIME_FORMAT =
@@ -71,9 +72,9 @@ final class Der {
                 : encode(GENERALIZED_TIME, text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Encodes an identifier such as {@code 2.5.29.15}. */
-    static byte[] identifier(String dotted) {
-        String[] parts = dotted.split("\\.", -1);
+    /** Encodes an object identifier (OID) such as {@code 2.5.29.15}. */
+    static byte[] identifier(String oid) {
+        String[] parts = oid.split("\\.", -1);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(Integer.parseInt(parts[0]) * 40 + Integer.parseInt(parts[1]));
         for (int i = 2; i < parts.length; i++) {

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts and logs failed handshakes. Each host and reason is logged at most once a minute, because
+ * Counts and logs failed handshakes. Each combination of host and reason is logged at most once a
+ * minute, because
  * a failing peer retries immediately. For use by any thread.
  */
 final class HandshakeLog {

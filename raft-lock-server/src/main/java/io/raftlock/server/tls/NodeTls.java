@@ -112,7 +112,8 @@ public final class NodeTls implements AutoCloseable {
         } catch (IllegalArgumentException invalid) {
             throw new ConfigException("tls", String.valueOf(invalid.getMessage()));
         }
-        // Only a warning: clients may all connect by another name, and a single node has no peers.
+        // A host that the certificate does not cover causes only a warning, because clients may all
+        // connect by another name, and a single-node cluster has no peers to check it.
         X509Certificate certificate = contexts.get().certificate();
         this.hosts.stream()
                 .filter(host -> !PeerCertificate.isFor(certificate, host))
@@ -124,6 +125,7 @@ public final class NodeTls implements AutoCloseable {
 
     /** Reloads changed files, and warns about expiring certificates. */
     synchronized void reloadAndCheckExpiry() {
+        // Calls renew() if the files have changed.
         contexts.look();
         expiryLog.check(status(), Instant.now());
     }

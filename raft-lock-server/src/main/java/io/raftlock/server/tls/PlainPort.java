@@ -12,7 +12,8 @@ import java.util.Objects;
 /** The first handler on a plaintext port. Logs and closes connections that attempt TLS. */
 public final class PlainPort extends ChannelInboundHandlerAdapter {
     /**
-     * The log is an attribute of the listening channel, so that nodes in one JVM do not suppress
+     * The key of the port's handshake log. The log is an attribute of the listening channel, so
+     * that nodes in one JVM do not suppress
      * each other's warnings.
      */
     private static final AttributeKey<HandshakeLog> HANDSHAKE_LOG =

@@ -41,8 +41,8 @@ public final class TlsPort {
      * Returns the handler that must come first in a new connection's pipeline. It detects TLS and
      * starts the handshake. Later handlers see the channel become active once it is secured.
      *
-     * @param refusePlaintext replaces the serving handlers with one that explains the refusal to a
-     *     plaintext caller, if the protocol allows
+     * @param refusePlaintext called when a plaintext caller is refused. It replaces the handlers
+     * that serve requests with one that explains the refusal, if the protocol allows
      */
     public ChannelHandler entrance(Consumer<ChannelPipeline> refusePlaintext) {
         return new TlsDetector(this, refusePlaintext);

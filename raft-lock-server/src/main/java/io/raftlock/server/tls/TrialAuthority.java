@@ -108,7 +108,7 @@ public final class TrialAuthority {
     }
 
     private Identity issue(
-            String commonName, String usageOid, byte[] hosts, Instant from, Instant until) {
+            String commonName, String usageOid, byte[] altNamesExtension, Instant from, Instant until) {
         KeyPair keys = newKeys();
         X509Certificate authority = caIdentity.chain().get(0);
         byte[] extensions =
@@ -123,7 +123,7 @@ public final class TrialAuthority {
                                 false,
                                 Der.sequence(
                                         Der.context(0, keyIdentifier(authority.getPublicKey())))),
-                        hosts);
+                        altNamesExtension);
         return new Identity(
                 keys.getPrivate(),
                 List.of(

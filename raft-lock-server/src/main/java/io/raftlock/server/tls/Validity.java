@@ -15,8 +15,9 @@ public record Validity(Instant from, Instant until) {
     private static final Duration MAX_WARNING_PERIOD = Duration.ofDays(30);
 
     /**
-     * Warnings are limited to the last fifth of the lifetime, so that they come after an automatic
-     * renewal, which is usually due when a third is left.
+     * Limits warnings to the last fifth of a certificate's lifetime, so that a certificate that is
+     * renewed on time causes none. Automatic renewal is usually due when a third of the lifetime
+     * remains.
      */
     private static final int WARNING_PERIOD_DIVISOR = 5;
 

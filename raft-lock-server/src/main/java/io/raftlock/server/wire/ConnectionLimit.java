@@ -21,7 +21,8 @@ import java.util.function.Predicate;
  */
 public final class ConnectionLimit {
     /**
-     * The time allowed for a new connection's handshake. Without this allowance, callers on one
+     * How long a new connection is normally protected from eviction, so that it can complete its
+     * handshake. Without this allowance, callers on one
      * host could evict each other forever.
      */
     static final long HANDSHAKE_ALLOWANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -40,7 +41,10 @@ public final class ConnectionLimit {
         this(maxConnections, log, channel -> true);
     }
 
-    /** Creates a limit that is also reached when there is no file descriptor to spare. */
+    /**
+     * Creates a limit that also treats the port as full when {@code hasDescriptor} reports that no
+     * file descriptor can be spared for a new connection.
+     */
     public ConnectionLimit(
             int maxConnections, ConnectionLog log, Predicate<Channel> hasDescriptor) {
         this.hasDescriptor = hasDescriptor;

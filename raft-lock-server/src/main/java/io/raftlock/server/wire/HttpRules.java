@@ -132,7 +132,8 @@ public final class HttpRules extends ChannelDuplexHandler {
         if (HttpUtil.is100ContinueExpected(request)
                 && (request.method().equals(HttpMethod.HEAD)
                         || HttpUtil.getContentLength(request, 0L) > maxBodyBytes)) {
-            // The body may follow or not, so there is no telling where the next request begins.
+            // No 100 Continue will be sent, but the client may send the body anyway. The start of
+            // the next request is therefore unknown, so this request must be the last.
             request.headers().remove(HttpHeaderNames.EXPECT);
             isLastRequest = true;
         }

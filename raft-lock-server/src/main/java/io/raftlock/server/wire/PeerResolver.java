@@ -37,7 +37,8 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
     private static final long FALLBACK_DELAY_MILLIS = 200;
 
     /**
-     * A second lookup within this time suggests that the address was unusable, so the host's next
+     * If a host is resolved again within this time, the address returned before was probably
+     * unusable, so the host's next
      * address is returned.
      */
     private static final long RETRY_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
