@@ -14,7 +14,10 @@ final class Backlog {
      */
     private static final int RESERVED_BYTES = 64 << 10;
 
-    /** The heap overhead of a command. Each word adds {@link #WORD_BYTES}. */
+    /**
+     * The heap overhead of a command. Each word (the command name or an argument) adds {@link
+     * #WORD_BYTES}.
+     */
     private static final int COMMAND_BYTES = 256;
 
     private static final int WORD_BYTES = 48;

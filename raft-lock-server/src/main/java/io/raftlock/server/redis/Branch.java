@@ -71,7 +71,7 @@ final class Branch {
     /** Returns the index of the key that a command argument names. */
     int key(String word) {
         // Cached, because decoding a key is far more expensive than an evaluation step.
-        return keysByWord.computeIfAbsent(word, unknown -> key(context.names().lockNameOf(word)));
+        return keysByWord.computeIfAbsent(word, unused -> key(context.names().lockNameOf(word)));
     }
 
     int key(LockName name) {
@@ -212,7 +212,10 @@ final class Branch {
                         : new Change(key, Action.EXPIRE, NO_VALUE, millis);
     }
 
-    /** Extends a key's remaining time. */
+    /**
+     * Extends a key's remaining time. The {@code ttl} must be the same key's PTTL result plus a
+     * non-negative amount.
+     */
     void prolong(int key, Ttl ttl) {
         Change earlierChange = changes[key];
         if (ttl.key() != key

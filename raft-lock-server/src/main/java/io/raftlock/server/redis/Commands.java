@@ -51,7 +51,7 @@ final class Commands {
             Sentinel.Service service,
             int databases) {}
 
-    /** Notifies the listener of changes in a connection's state. */
+    /** Receives notifications of changes in a connection's state. */
     interface Events {
         /** Called when the leader first accepts this connection's caller. */
         void onAuthenticated();
@@ -275,7 +275,7 @@ final class Commands {
                                         ? CompletableFuture.completedFuture(Reply.OK)
                                         : logIn(credentials))
                                 .thenApply(
-                                        accepted ->
+                                        unused ->
                                                 completeHello(Integer.parseInt(requestedVersion))));
     }
 
@@ -308,13 +308,13 @@ final class Commands {
     }
 
     private CompletableFuture<Reply> logIn(Login login) {
-        RedisCaller next = new RedisCaller(caller.host(), login);
+        RedisCaller newCaller = new RedisCaller(caller.host(), login);
         return shared.upstreams()
-                .of(next)
+                .of(newCaller)
                 .authenticate()
                 .thenApply(
-                        attached -> {
-                            caller = next;
+                        unused -> {
+                            caller = newCaller;
                             markAuthenticated();
                             return Reply.OK;
                         });
@@ -331,7 +331,7 @@ final class Commands {
             return Task.done(new Reply.Array(List.of(new Reply.Bulk("pong"), text)));
         }
         Reply pong = words.size() == 1 ? new Reply.Status("PONG") : new Reply.Bulk(words.get(1));
-        return Task.exclusive(() -> shared.upstreams().awaitLeader().thenApply(known -> pong));
+        return Task.exclusive(() -> shared.upstreams().awaitLeader().thenApply(unused -> pong));
     }
 
     private Task select(List<String> words) {

@@ -54,6 +54,7 @@ final class KeyCalls {
         command = Words.upper(word(0));
     }
 
+    /** Whether this is a key command that is also allowed outside scripts and transactions. */
     static boolean isCommand(String upperCaseName) {
         return COMMANDS.contains(upperCaseName);
     }
@@ -108,7 +109,7 @@ final class KeyCalls {
     private Object set() {
         requireCount(3, Integer.MAX_VALUE);
         String condition = "";
-        String expected = "";
+        String expectedValue = "";
         long millis = NO_EXPIRY;
         for (int index = 3; index < arguments.size(); index++) {
             String option = Words.upper(word(index));
@@ -117,7 +118,7 @@ final class KeyCalls {
                 condition = option;
             } else if (option.equals("IFEQ") && condition.isEmpty() && hasOperand) {
                 condition = option;
-                expected = word(++index);
+                expectedValue = word(++index);
             } else if ((option.equals("EX") || option.equals("PX"))
                     && millis == NO_EXPIRY
                     && hasOperand) {
@@ -133,7 +134,7 @@ final class KeyCalls {
                 switch (condition) {
                     case "NX" -> !branch.exists(key);
                     case "XX" -> branch.isKey(key);
-                    case "IFEQ" -> hasValue(key, expected);
+                    case "IFEQ" -> hasValue(key, expectedValue);
                     default -> requireKnownHolder(key);
                 };
         if (!isConditionMet) {
@@ -182,7 +183,8 @@ final class KeyCalls {
     }
 
     private List<Integer> keysOfPairs() {
-        // An even word count means that the last key has no value. A maximum of 0 rejects that.
+        // An even word count means that the last key has no value. In that case, pass a maximum of
+        // 0 so that the check fails.
         requireCount(3, arguments.size() % 2 == 1 ? Integer.MAX_VALUE : 0);
         List<Integer> keys = new ArrayList<>();
         for (int index = 1; index < arguments.size(); index += 2) {
@@ -194,15 +196,15 @@ final class KeyCalls {
     private Object getRange() {
         requireCount(4, 4);
         int key = key(1);
-        long last = Words.integer(word(3));
-        if (Words.integer(word(2)) != 0 || last < 0 || last >= KeyTransaction.MAX_VALUE_BYTES) {
+        long lastIndex = Words.integer(word(3));
+        if (Words.integer(word(2)) != 0 || lastIndex < 0 || lastIndex >= KeyTransaction.MAX_VALUE_BYTES) {
             throw new UnsupportedScript("reads a part of a value other than its prefix");
         }
         Object value = branch.value(key);
         if (value instanceof String text) {
-            return text.substring(0, (int) Math.min(text.length(), last + 1));
+            return text.substring(0, (int) Math.min(text.length(), lastIndex + 1));
         }
-        return value.equals(false) ? "" : new LuaValues.Prefix(key, (int) last + 1);
+        return value.equals(false) ? "" : new LuaValues.Prefix(key, (int) lastIndex + 1);
     }
 
     private Object expire(long unitMillis) {
@@ -262,11 +264,11 @@ final class KeyCalls {
         return (arguments.size() == 2 || hasValue(key, word(3))) && delete(key) ? 1.0 : 0.0;
     }
 
-    private boolean hasValue(int key, String expected) {
+    private boolean hasValue(int key, String expectedValue) {
         Object value = branch.value(key);
         return value instanceof LuaValues.StoredValue
-                ? branch.hadValue(key, expected)
-                : value.equals(expected);
+                ? branch.hadValue(key, expectedValue)
+                : value.equals(expectedValue);
     }
 
     private long expiry(int index, long unitMillis) {

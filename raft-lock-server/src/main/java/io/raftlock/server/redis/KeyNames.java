@@ -26,18 +26,22 @@ record KeyNames(int database) {
         String prefix = database == 0 ? "" : "redis-db" + database + "/";
         try {
             return new LockName(prefix + text(key));
-        } catch (IllegalArgumentException tooLong) {
+        } catch (IllegalArgumentException e) {
             throw Refusal.byPolicy(
                     "keys are lock names, with a prefix for their database and with binary bytes escaped, and "
-                            + tooLong.getMessage());
+                            + e.getMessage());
         }
     }
 
+    /**
+     * Decodes a key, given as one character per byte, from UTF-8. A key that is empty, is not valid
+     * UTF-8 or contains control characters is escaped instead.
+     */
     private static String text(String key) {
         try {
             String text = ExactText.decode(key.getBytes(StandardCharsets.ISO_8859_1));
             return text.isEmpty() || hasControlCharacter(text) ? escaped(key) : text;
-        } catch (CharacterCodingException binary) {
+        } catch (CharacterCodingException e) {
             return escaped(key);
         }
     }

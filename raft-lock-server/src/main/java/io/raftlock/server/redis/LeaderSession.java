@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * One caller's session and its link to the leader. The session owns no keys; it only provides the
- * caller's rights, quotas and request numbers.
+ * caller's rights, quotas and request numbers. It is <i>attached</i>, and thus ready for requests,
+ * once the leader has accepted it on the current link.
  */
 final class LeaderSession {
     /** The client name of anonymous callers in quotas and listings. */
@@ -46,7 +47,7 @@ final class LeaderSession {
         void ended();
 
         /** Called when the leader refuses the session for a reason that is not transient. */
-        void refused(Refusal why);
+        void refused(Refusal refusal);
 
         /** Called with a message that the leader has pushed, or with a keep-alive response. */
         void received(Response message);

@@ -22,9 +22,13 @@ final class Lua {
 
     record Binary(String operator, Expression left, Expression right) implements Expression {}
 
+    /** A table constructor that lists values without keys. */
     record ListOf(List<Expression> elements) implements Expression {}
 
-    /** A table with the one field {@code ok} or {@code err}. */
+    /**
+     * A table whose only field is {@code ok} or {@code err}, which represents a Redis status or
+     * error reply with the text {@code line}.
+     */
     record ReplyTable(boolean isError, Expression line) implements Expression {}
 
     sealed interface Statement {}

@@ -137,13 +137,13 @@ final class LuaLexer {
                 throw new UnsupportedScript("has an unterminated string");
             }
             char next = source.charAt(position++);
-            text.append(next == '\\' ? escape() : next);
+            text.append(next == '\\' ? escapeSequence() : next);
         }
         position++;
         return text.toString();
     }
 
-    private char escape() {
+    private char escapeSequence() {
         char first = peek(0);
         if (ESCAPE_LETTERS.indexOf(first) >= 0) {
             position++;
@@ -181,13 +181,13 @@ final class LuaLexer {
 
     private String longString() {
         int level = bracketLevel();
-        String closing = "]" + "=".repeat(level) + "]";
-        int start = position + closing.length();
-        int end = source.indexOf(closing, start);
+        String closingBracket = "]" + "=".repeat(level) + "]";
+        int start = position + closingBracket.length();
+        int end = source.indexOf(closingBracket, start);
         if (end < 0) {
             throw new UnsupportedScript("has an unterminated long string or comment");
         }
-        position = end + closing.length();
+        position = end + closingBracket.length();
         String text = source.substring(start, end).replaceAll("\r\n|\n\r|\r", "\n");
         return text.startsWith("\n") ? text.substring(1) : text;
     }

@@ -14,6 +14,7 @@ record Link(Endpoint self, Endpoint peer, LinkFaults faults) {
 
     /** Whether the injected faults let messages through in both directions. */
     boolean isOpen() {
+        // JRaft answers even a successful ping with an ErrorResponse.
         return !fateOfRequest(RaftMessage.PING_REQUEST).lost()
                 && !fateOfAnswer(RaftMessage.ERROR_RESPONSE).lost();
     }

@@ -66,7 +66,8 @@ public final class NettyRaftRpcFactory implements RaftRpcFactory {
     }
 
     /**
-     * Returns false, regardless of RaftOptions. With the pipeline, the engine's own threads would
+     * Returns false, regardless of RaftOptions. If replication were pipelined, the engine's own
+     * threads would
      * have to handle append requests, and after a connection is reset, a node could be unresponsive
      * for 15 s while those threads stop.
      */

@@ -132,8 +132,8 @@ final class NettyRpcClient implements RpcClient {
                     IntroductionText.encodeRequest(settings.introductions().own()),
                     onAnswer,
                     RECONNECT_MILLIS);
-        } catch (RemotingException notSent) {
-            LOG.debug("This node could not be introduced to {}", peer, notSent);
+        } catch (RemotingException e) {
+            LOG.debug("This node could not be introduced to {}", peer, e);
         }
     }
 
@@ -166,7 +166,8 @@ final class NettyRpcClient implements RpcClient {
         PeerLink peer = callLink(endpoint);
         boolean isReady = peer.isReady();
         if (!isReady && createIfAbsent) {
-            // Refusing a call after a mere reset would cost the engine a heartbeat interval.
+            // If the connection was merely reset, report it as ready while it reconnects. Otherwise
+            // the engine would wait a heartbeat interval before trying again.
             isReady = peer.canReconnect();
             peer.startConnecting();
         }
@@ -269,9 +270,9 @@ final class NettyRpcClient implements RpcClient {
                             replication.withAcknowledgedIndex(peer, request),
                             replication.observe(peer, request, guardedCallback),
                             timeoutMillis);
-        } catch (RemotingException notSent) {
+        } catch (RemotingException e) {
             replication.requestEnded(peer, request, null);
-            throw notSent;
+            throw e;
         }
     }
 
@@ -301,7 +302,8 @@ final class NettyRpcClient implements RpcClient {
     }
 
     /**
-     * Asks the engine to start this peer's replicator. Doing so takes the write lock, so it happens
+     * Asks the engine to start this peer's replicator. Doing so takes the engine's write lock, so
+     * it happens
      * on another thread. If no thread is free, the engine's timer starts the replicator a little
      * later.
      */

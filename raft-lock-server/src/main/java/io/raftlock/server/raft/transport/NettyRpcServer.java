@@ -98,12 +98,12 @@ public final class NettyRpcServer implements RpcServer {
         RaftRpcServerFactory.addRaftRequestProcessors(server, executor, executor, null);
         server.processors.computeIfPresent(
                 RaftMessage.REQUEST_VOTE_REQUEST,
-                (type, engine) -> new VoteProcessor(engine, settings.ties()));
+                (type, engineProcessor) -> new VoteProcessor(engineProcessor, settings.ties()));
         server.processors.computeIfPresent(
                 RaftMessage.APPEND_ENTRIES_REQUEST,
-                (type, engine) ->
+                (type, engineProcessor) ->
                         new AppendProcessor(
-                                engine,
+                                engineProcessor,
                                 () -> server.lastSnapshotEntry,
                                 request -> server.isLogIntact.test(request)));
         server.registerProcessor(new PeerPings.Processor(settings.pings()));
@@ -148,9 +148,10 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     /**
-     * Accepts requests only from the given peer ids, or from any node while the set is empty. A
-     * node that does not know its cluster id yet needs this: if another cluster of the same name
-     * had this node's address by mistake, this node would follow that cluster's leader.
+     * Accepts requests only from the given peer ids, or from any node while the set is empty. This
+     * protects a node that does not know its cluster id yet. Without the filter, the node would
+     * follow the leader of any other cluster that has the same name and lists the node's address by
+     * mistake.
      */
     public void acceptOnly(Supplier<Set<String>> nodes) {
         senderFilter = new SenderFilter(nodes);
@@ -173,7 +174,7 @@ public final class NettyRpcServer implements RpcServer {
         isLogIntact = check;
     }
 
-    /** Must be called with the last entry of each snapshot that this node has loaded. */
+    /** Records the last entry of a snapshot. Must be called whenever this node has loaded one. */
     public void snapshotLoaded(LogId lastEntry) {
         lastSnapshotEntry = lastEntry;
     }
@@ -262,8 +263,8 @@ public final class NettyRpcServer implements RpcServer {
         }
         @SuppressWarnings(
                 "unchecked") // It only gets messages of the class under which it is registered.
-        RpcProcessor<Message> typed = (RpcProcessor<Message>) processor;
-        processors.put(type, typed);
+        RpcProcessor<Message> messageProcessor = (RpcProcessor<Message>) processor;
+        processors.put(type, messageProcessor);
     }
 
     private static boolean mayBlock(RaftMessage type) {

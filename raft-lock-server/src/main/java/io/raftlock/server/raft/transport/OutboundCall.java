@@ -18,7 +18,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A request to a peer, and the callback for its outcome. Its frame is encoded at once, because the
+ * A request to a peer, and the callback for its outcome. The request is encoded into a frame as
+ * soon as the call is made, because the
  * engine recycles the bytes of a request as soon as it knows the outcome. A call ends exactly once:
  * only the thread that removes it from the connection's pending calls may complete it.
  */

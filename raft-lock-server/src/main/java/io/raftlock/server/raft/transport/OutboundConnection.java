@@ -19,8 +19,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One connection to a peer, with the calls that await responses on it. Any thread makes calls and
- * writes them to the socket; responses are read on the event loop.
+ * One connection to a peer, with the calls that await responses on it. Any thread may make calls
+ * and write them to the socket; responses are read on the event loop.
  *
  * <p>A call is removed from {@link #pendingCalls} by its response, its timeout or the end of the
  * connection, whichever comes first.
@@ -30,7 +30,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     private static final long INTRODUCTION_CALL_ID = 0;
 
     /**
-     * The timer delay beyond which the event loop is assumed to have been too busy to read
+     * If a timer fires at least this late, the event loop is assumed to have been too busy to read
      * responses.
      */
     private static final long LATE_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -220,12 +220,12 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
 
     private void failOverdue(long dueNanos) {
         long now = System.nanoTime();
-        List<OutboundCall> overdue = takeOverdue(dueNanos, now);
+        List<OutboundCall> overdueCalls = takeOverdue(dueNanos, now);
         // Close before failing the calls, as a caller that retries at once needs a new connection.
         if (detector.shouldClose(now)) {
             Sockets.close(channel);
         }
-        for (OutboundCall call : overdue) {
+        for (OutboundCall call : overdueCalls) {
             call.fail(
                     new InvokeTimeoutException(
                             "%s to %s had no answer in %d ms"
@@ -238,16 +238,16 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
             return List.of(); // Replaced by a timer with an earlier deadline.
         }
         isTimerSet = false;
-        List<OutboundCall> overdue =
+        List<OutboundCall> overdueCalls =
                 pendingCalls.values().stream()
                         .filter(call -> call.dueNanos(lastProgressNanos) - nowNanos <= 0)
                         .toList();
-        overdue.forEach(call -> pendingCalls.remove(call.id()));
+        overdueCalls.forEach(call -> pendingCalls.remove(call.id()));
         pendingCalls.values().stream()
                 .mapToLong(call -> call.dueNanos(lastProgressNanos))
                 .reduce((one, other) -> one - other < 0 ? one : other)
                 .ifPresent(this::setTimer);
-        return overdue;
+        return overdueCalls;
     }
 
     @Override
@@ -261,17 +261,17 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
 
     private synchronized List<OutboundCall> takeAll() {
         isClosed = true;
-        List<OutboundCall> all = List.copyOf(pendingCalls.values());
+        List<OutboundCall> calls = List.copyOf(pendingCalls.values());
         pendingCalls.clear();
-        return all;
+        return calls;
     }
 
-    private void runAfter(Duration delay, Runnable step) {
+    private void runAfter(Duration delay, Runnable action) {
         if (delay.isZero()) {
-            step.run();
+            action.run();
         } else {
             ScheduledFuture<?> unused =
-                    channel.eventLoop().schedule(step, delay.toMillis(), TimeUnit.MILLISECONDS);
+                    channel.eventLoop().schedule(action, delay.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -8,8 +8,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.ToIntFunction;
 
 /**
- * The newest format of entries and snapshots that each peer reports it can read. Each peer is asked
- * after every connect, since it may have been restarted with another version. Thread-safe.
+ * The newest format of entries and snapshots that each peer can read, as reported by that peer. A
+ * peer is asked again on every new connection, since it may have been restarted with another
+ * version. Thread-safe.
  */
 public final class PeerFormats {
     private final int newestFormat;
@@ -19,7 +20,7 @@ public final class PeerFormats {
     /**
      * The formats that a peer supports.
      *
-     * @param upgradeLimit the highest format to which it allows an automatic upgrade
+     * @param upgradeLimit the highest format to which the peer allows an automatic upgrade
      */
     private record Support(int newest, int upgradeLimit) {
         static final Support UNKNOWN = new Support(0, 0);

@@ -45,7 +45,7 @@ final class PeerLink {
     /**
      * Creates a link without connecting.
      *
-     * @param onConnected runs on the event loop
+     * @param onConnected called on the event loop each time a connection is established
      */
     PeerLink(
             Link link,
@@ -102,9 +102,9 @@ final class PeerLink {
     void startConnecting(Consumer<Throwable> onFailure) {
         currentOrNewAttempt()
                 .addListener(
-                        done -> {
-                            if (!done.isSuccess()) {
-                                onFailure.accept(done.cause());
+                        future -> {
+                            if (!future.isSuccess()) {
+                                onFailure.accept(future.cause());
                             }
                         });
     }
@@ -154,12 +154,12 @@ final class PeerLink {
             return;
         }
         attempt.addListener(
-                (Future<OutboundConnection> done) -> {
-                    if (done.isSuccess()) {
-                        done.getNow().send(call);
+                (Future<OutboundConnection> future) -> {
+                    if (future.isSuccess()) {
+                        future.getNow().send(call);
                     } else {
                         call.dropFrame();
-                        call.fail(connectFailure(done));
+                        call.fail(connectFailure(future));
                     }
                 });
     }
@@ -169,9 +169,9 @@ final class PeerLink {
         Promise<OutboundConnection> attempt = latestAttempt.get();
         if (attempt != null) {
             attempt.addListener(
-                    (Future<OutboundConnection> done) -> {
-                        if (done.isSuccess()) {
-                            done.getNow().close();
+                    (Future<OutboundConnection> future) -> {
+                        if (future.isSuccess()) {
+                            future.getNow().close();
                         }
                     });
         }
@@ -206,18 +206,18 @@ final class PeerLink {
     private void connectOnLoop(Promise<OutboundConnection> attempt) {
         try {
             loop.execute(() -> connect(attempt));
-        } catch (RejectedExecutionException stopped) {
-            attempt.setFailure(stopped);
+        } catch (RejectedExecutionException e) {
+            attempt.setFailure(e);
         }
     }
 
     private void connect(Promise<OutboundConnection> attempt) {
         ChannelFuture connectFuture = bootstrap.connect(link.peer().getIp(), link.peer().getPort());
         connectFuture.addListener(
-                done -> {
-                    wasReachable = done.isSuccess();
-                    if (!done.isSuccess()) {
-                        attempt.setFailure(done.cause());
+                future -> {
+                    wasReachable = future.isSuccess();
+                    if (!future.isSuccess()) {
+                        attempt.setFailure(future.cause());
                         return;
                     }
                     OutboundConnection connection =

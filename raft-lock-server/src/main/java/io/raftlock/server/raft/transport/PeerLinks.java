@@ -15,7 +15,8 @@ import io.raftlock.server.raft.engine.Heartbeats;
  * whose loop never applies entries.
  *
  * @param calls carries everything except heartbeats and pings
- * @param pings never runs the engine's code, so it works while the engine is blocked
+ * @param pings carries pings. Its loop never runs the engine's code, so pings work while the engine
+ *     is blocked
  */
 record PeerLinks(PeerLink calls, PeerLink heartbeats, PeerLink pings) {
     /**

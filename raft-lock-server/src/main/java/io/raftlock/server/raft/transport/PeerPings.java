@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks which peers are reachable by pinging each about once a second, whether or not this node
- * leads. A response carries the peer's configured client address and its {@link PeerReport}.
+ * Tracks which peers are reachable by pinging each about once a second, whether or not this node is
+ * the leader. A response carries the peer's configured client address and its {@link PeerReport}.
  * Thread-safe; nothing here blocks.
  */
 public final class PeerPings {
@@ -43,7 +43,7 @@ public final class PeerPings {
     /**
      * A peer's response to a ping.
      *
-     * @param nanos when it arrived
+     * @param nanos when the response arrived, by {@link System#nanoTime}
      * @param report empty if the peer's version sends none
      */
     public record Reply(long nanos, String clientAddress, Optional<PeerReport> report) {}
@@ -117,8 +117,8 @@ public final class PeerPings {
                         }
                     },
                     TIMEOUT_MILLIS);
-        } catch (RemotingException notSent) {
-            LOG.debug("{} could not be pinged", peer, notSent);
+        } catch (RemotingException e) {
+            LOG.debug("{} could not be pinged", peer, e);
         }
     }
 
@@ -136,6 +136,7 @@ public final class PeerPings {
         }
     }
 
+    /** Returns this node's response to a ping. In JRaft, error code 0 means success. */
     ErrorResponse ownReply() {
         return ErrorResponse.newBuilder()
                 .setErrorCode(0)

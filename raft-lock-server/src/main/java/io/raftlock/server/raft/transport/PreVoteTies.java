@@ -44,8 +44,8 @@ final class PreVoteTies {
     }
 
     /**
-     * Returns whether this node may request pre-votes, and records the request if so. It may not if
-     * it has just granted a pre-vote.
+     * Returns whether this node may request pre-votes, and records the request if so. The result is
+     * false if this node has just granted a pre-vote to another node.
      */
     boolean mayRequest(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();
@@ -61,8 +61,9 @@ final class PreVoteTies {
     }
 
     /**
-     * Returns whether this node may grant the pre-vote, and records the grant if so. It may not if
-     * it has just requested pre-votes itself and wins the tie. This node wins if its address sorts
+     * Returns whether this node may grant the pre-vote, and records the grant if so. The result is
+     * false if this node has just requested pre-votes itself and wins the tie. This node wins if
+     * its address sorts
      * first and its log is at least as up-to-date as the requester's.
      */
     boolean mayGrant(RequestVoteRequest request) {

@@ -26,10 +26,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * engine is blocked. Thread-safe.
  */
 public final class Replication {
-    /** A field of append requests that the engine and older versions ignore. */
+    /**
+     * The number of the protobuf field that carries the {@link #acknowledgedIndex} in an append
+     * request. The engine and older versions ignore this field.
+     */
     private static final int ACKNOWLEDGED_FIELD = 100;
 
-    /** A follower that has received nothing for this long is not catching up. */
+    /** A follower that has acknowledged no entries for this long is not catching up. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**

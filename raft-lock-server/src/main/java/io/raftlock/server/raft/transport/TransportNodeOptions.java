@@ -3,8 +3,8 @@ package io.raftlock.server.raft.transport;
 import com.alipay.sofa.jraft.option.NodeOptions;
 
 /**
- * Node options with the settings of the transport. JRaft has one transport factory per JVM, which
- * gets only a node's options, so the settings must be part of them.
+ * Node options with the settings of the transport. JRaft has one transport factory per JVM and
+ * passes it only a node's options, so those options must carry the node's transport settings.
  */
 public final class TransportNodeOptions extends NodeOptions {
     private final TransportSettings transport;

@@ -11,9 +11,11 @@ import io.raftlock.server.wire.SocketWriter;
  * Adds encryption and authentication to new connections, at the head of their pipelines. Called on
  * the event loop of the connection before any byte is sent or read.
  *
- * <p>A connect does not wait for the handshake, because the handshake needs the peer's process,
- * which may itself be waiting for this node. The handler must buffer frames until the handshake is
- * complete. If the handshake fails, it must close the connection, which fails the calls on it.
+ * <p>A connection attempt does not wait for the handshake, because the handshake needs a response
+ * from the peer, which may itself be waiting for this node. The handler that an implementation adds
+ * must therefore buffer frames until the handshake is
+ * complete. If the handshake fails, the handler must close the connection, which fails the calls on
+ * it.
  */
 public interface TransportSecurity {
     /**

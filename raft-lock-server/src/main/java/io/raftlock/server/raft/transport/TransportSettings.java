@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  *
  * @param self this node's advertised address, which may differ from its bind address
  * @param peers returns the nodes that this one stays connected to, so that an election does not
- *     begin with connecting; it connects to any other node on demand
+ *     have to wait for connections. This node connects to any other node on demand
  */
 public record TransportSettings(
         Endpoint self,

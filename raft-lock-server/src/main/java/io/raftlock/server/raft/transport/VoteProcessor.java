@@ -17,8 +17,8 @@ import java.util.concurrent.Executor;
  * meanwhile.
  *
  * <p>A leader denies all pre-votes. On its own, the engine would grant them early in its term and
- * while a follower is slow to answer: with three nodes, one follower's false alarm would then
- * depose the leader.
+ * while a follower is slow to answer. With three nodes, a single follower that wrongly suspected a
+ * failure could then depose the leader.
  */
 record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
         implements RpcProcessor<Message> {

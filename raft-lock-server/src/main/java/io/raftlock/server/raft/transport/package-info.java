@@ -18,8 +18,8 @@
  *       responses while another loop is busy applying.
  *   <li>Callbacks for failures and timeouts of calls, and for new connections, run on other
  *       threads, never on the loop.
- *   <li>Threads write their calls and responses to the socket themselves and never block: what the
- *       socket does not take at once is left to the loop.
+ *   <li>Threads write their calls and responses to the socket themselves and never block: the loop
+ *   later writes any bytes that the socket cannot accept immediately.
  *   <li>All waits are limited by the connect timeout, in case a rule is broken nevertheless.
  * </ol>
  */
