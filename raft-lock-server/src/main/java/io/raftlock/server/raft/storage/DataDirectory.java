@@ -17,8 +17,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The data directory of one node, with its log, vote and snapshots. It records its node's identity,
- * and other nodes refuse to use it. While it is open, no other process can open it.
+ * The data directory of one node, with its log, vote and snapshots. The directory records which
+ * node it belongs to, so that no other node can start in it. It is locked against other processes
+ * while it is open.
  */
 public final class DataDirectory implements AutoCloseable {
     /**
@@ -50,7 +51,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns the node's membership as saved in that directory, without changing anything; empty if
+     * Returns the node's membership as saved in the given directory, without changing anything;
+     * empty if
      * the directory is new, or written by a version that did not save it.
      *
      * @throws NodeStartException if the directory belongs to another node
@@ -89,7 +91,7 @@ public final class DataDirectory implements AutoCloseable {
         return fileNames == null || Stream.of(fileNames).allMatch(DataFiles::isIgnored);
     }
 
-    /** Opens the directory for that node; creates it if it does not exist. */
+    /** Opens the directory for the given node, creating it if it does not exist. */
     public static DataDirectory open(Path root, String cluster, String nodeId)
             throws NodeStartException {
         Identity ownIdentity = new Identity(cluster, nodeId);

@@ -14,9 +14,9 @@ public final class DirectWrites {
     private DirectWrites() {}
 
     /**
-     * Whether RocksDB can write an SST file in that directory with direct I/O. Opening a file
-     * proves nothing: some file systems need a larger alignment than RocksDB derives from the
-     * device.
+     * Whether RocksDB can write an SST file in the given directory with direct I/O. This method
+     * writes a probe file, because a write can fail even though the file could be opened: some file
+     * systems need a larger alignment than RocksDB derives from the device.
      */
     public static boolean arePossible(Path directory) {
         Path probe = directory.resolve("direct.probe");

@@ -25,13 +25,13 @@ public enum DiskFault {
     private static final long FULL_BYTES = 64 * 1024;
 
     /** A substring of the system's error message in an English locale. */
-    private final String text;
+    private final String messageFragment;
 
     private final String description;
     private final String advice;
 
-    DiskFault(String text, String description, String advice) {
-        this.text = text;
+    DiskFault(String messageFragment, String description, String advice) {
+        this.messageFragment = messageFragment;
         this.description = description;
         this.advice = advice;
     }
@@ -60,9 +60,9 @@ public enum DiskFault {
     /** Returns what is wrong with the disk, or null if the failure has another cause. */
     static @Nullable DiskFault of(Path path, Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            String text = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+            String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
             for (DiskFault fault : values()) {
-                if (text.contains(fault.text)) {
+                if (message.contains(fault.messageFragment)) {
                     return fault;
                 }
             }

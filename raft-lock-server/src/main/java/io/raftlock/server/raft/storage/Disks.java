@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 
 /**
- * Queries the file system of a path. All such queries belong here, because {@link
- * Files#getFileStore} needs the path's mount point, and fails with "Mount point not found" in a
+ * Queries the file system of a path. Use this class instead of {@link Files#getFileStore}, which
+ * needs the path's mount point, and fails with "Mount point not found" in a
  * chroot whose root is not a mount point.
  */
 public final class Disks {
@@ -39,8 +39,8 @@ public final class Disks {
 
     /**
      * Returns whether the kernel refuses writes to the path for a reason other than its
-     * permissions. The mount table cannot tell: a directory may be bind-mounted writable from a
-     * read-only mount.
+     * permissions. The mount table is not consulted, because a directory may be bind-mounted
+     * writable from a read-only mount.
      */
     public static boolean isReadOnly(Path path) {
         try {

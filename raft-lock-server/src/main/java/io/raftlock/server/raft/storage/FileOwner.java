@@ -40,8 +40,9 @@ public final class FileOwner {
     }
 
     /**
-     * Returns the user that the directory's node runs as. A new directory owned by root may have
-     * been created manually, so its parent's owner is used.
+     * Returns the user that the directory's node runs as. This is the owner of the identity file
+     * or, if there is none yet, of the directory. If a new directory belongs to the root user, who
+     * may have created it manually for the node, the owner of its parent is returned instead.
      */
     static FileOwner ofDataDirectory(Path root) throws IOException {
         Path identity = root.resolve(DataDirectory.IDENTITY);
@@ -52,8 +53,9 @@ public final class FileOwner {
     }
 
     /**
-     * Takes ownership of a root-owned file or directory for this user, as {@code chown} does. Links
-     * are skipped, as they can point anywhere.
+     * Makes this user the owner of a file or directory that belongs to the root user, as {@code
+     * chown} does. Symbolic links and files with several hard links are skipped, because they may
+     * refer to unrelated files.
      */
     public void take(Path path) throws IOException {
         if ((uid == 0 && gid == 0)

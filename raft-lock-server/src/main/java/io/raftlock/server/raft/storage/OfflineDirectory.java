@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  */
 public final class OfflineDirectory implements AutoCloseable {
     private static final String STAGING_DIRECTORY = "new";
+
+    /** The name that the staging directory is given once its content is complete. */
     private static final String REPLACEMENT = "replacement";
     private static final String OLD_CONTENT = "replaced";
 

@@ -72,7 +72,7 @@ final class RocksLog implements AutoCloseable {
         entries = families.get(1);
     }
 
-    /** Opens the log in that directory; creates it if there is none. */
+    /** Opens the log in the given directory, creating it if there is none. */
     static RocksLog open(Path directory) throws RocksDBException {
         Class<?> optionsKey = RocksDBLogStorage.class;
         DBOptions options = StorageOptionsFactory.getRocksDBOptions(null, optionsKey);
@@ -124,7 +124,8 @@ final class RocksLog implements AutoCloseable {
                 () -> {
                     try (RocksIterator iterator = db.newIterator(entries, readOptions)) {
                         iterator.seekToLast();
-                        // An earlier version may have stopped before it deleted truncated entries.
+                        // Ignore entries below firstIndex. An earlier raft-lock version could leave
+                        // them behind if it stopped in the middle of a truncation.
                         return hasEntry(iterator) && index(iterator) >= firstIndex
                                 ? index(iterator)
                                 : 0L;
@@ -161,7 +162,7 @@ final class RocksLog implements AutoCloseable {
         }
     }
 
-    /** Writes that take effect together or not at all, even if the machine crashes. */
+    /** A group of writes that take effect together or not at all, even if the machine crashes. */
     static final class Batch implements AutoCloseable {
         private final WriteBatch writes = new WriteBatch();
         private final RocksLog log;
@@ -201,12 +202,12 @@ final class RocksLog implements AutoCloseable {
                 });
     }
 
-    /** Deletes the entries before that index. */
+    /** Deletes the entries before the given index. */
     void truncateBefore(long index) throws RocksDBException {
         setFirstIndexAndDelete(index, index);
     }
 
-    /** Deletes all entries; the next one gets that index. */
+    /** Deletes all entries; the next one gets the given index. */
     void restartAt(long index) throws RocksDBException {
         setFirstIndexAndDelete(index, Math.max(index, last() + 1));
     }
@@ -221,7 +222,7 @@ final class RocksLog implements AutoCloseable {
         firstIndex = index;
     }
 
-    /** Deletes the entries after that index. */
+    /** Deletes the entries after the given index. */
     void truncateAfter(long index) throws RocksDBException {
         try (Batch batch = batch()) {
             batch.delete(index + 1, Math.max(index, last()) + 1);

@@ -128,11 +128,11 @@ public record SavedState(
     }
 
     /** Copies the log. SST files are immutable, so they are hard-linked where possible. */
-    private static void copyLog(Path log, Path to) throws IOException {
-        Files.createDirectories(to);
+    private static void copyLog(Path log, Path targetDirectory) throws IOException {
+        Files.createDirectories(targetDirectory);
         try (Stream<Path> files = Files.list(log)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = to.resolve(String.valueOf(file.getFileName()));
+                Path copy = targetDirectory.resolve(String.valueOf(file.getFileName()));
                 if (!file.toString().endsWith(".sst") || !tryLink(copy, file)) {
                     Files.copy(file, copy);
                 }

@@ -11,14 +11,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** The file with the state in each of the engine's snapshot directories. */
+/**
+ * Reads and writes the file that holds the state machine's state within each of the engine's
+ * snapshot directories.
+ */
 public final class SnapshotFile {
     public static final String NAME = "state";
 
     private SnapshotFile() {}
 
     /**
-     * Writes the snapshot; it is on disk when this returns, as the engine does not sync the file.
+     * Writes the snapshot and syncs it to disk, because the engine does not sync this file itself.
      */
     public static void write(Snapshot snapshot, Path file) throws IOException {
         Files.createDirectories(file.resolveSibling("."));

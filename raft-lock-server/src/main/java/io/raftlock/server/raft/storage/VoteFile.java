@@ -94,8 +94,8 @@ final class VoteFile implements Closeable {
      * @throws IOException if it cannot be opened for reading and writing
      */
     static VoteFile open(Path file) throws IOException {
-        // Each write returns when it is on disk, and an interrupt of the thread does not close the
-        // file.
+        // In mode "rwd", a write returns only when its data is on disk. Unlike a FileChannel, a
+        // RandomAccessFile is not closed when the thread is interrupted.
         RandomAccessFile openFile = new RandomAccessFile(file.toFile(), "rwd");
         try {
             return new VoteFile(openFile);

@@ -84,16 +84,17 @@ final class WalCheck {
      * The state of the files in a directory.
      *
      * @param damage a description for the operator, if there is any damage
-     * @param torn undamaged files that end with a torn write, each with the offset of that write
+     * @param tornFiles undamaged files that end with a torn write, each with the offset of that
+     * write
      */
-    record Result(Optional<String> damage, Map<Path, Integer> torn) {
+    record Result(Optional<String> damage, Map<Path, Integer> tornFiles) {
         Result {
-            torn = Map.copyOf(torn);
+            tornFiles = Map.copyOf(tornFiles);
         }
 
         /** Truncates the files before their torn writes. */
         void truncateTornWrites() throws IOException {
-            for (Map.Entry<Path, Integer> tornFile : torn.entrySet()) {
+            for (Map.Entry<Path, Integer> tornFile : tornFiles.entrySet()) {
                 try (FileChannel file =
                         FileChannel.open(tornFile.getKey(), StandardOpenOption.WRITE)) {
                     file.truncate(tornFile.getValue());
@@ -103,10 +104,13 @@ final class WalCheck {
         }
     }
 
-    /** Checks the log in that directory without changing it, up to the first damage. */
+    /**
+     * Checks the log in the given directory without changing it. Starts with the newest file, and
+     * stops at the first damage found.
+     */
     static Result check(Path directory) throws IOException {
         List<Path> files = filesOf(directory);
-        Map<Path, Integer> torn = new HashMap<>();
+        Map<Path, Integer> tornFiles = new HashMap<>();
         boolean hasLaterRecords = false;
         for (int i = files.size() - 1; i >= 0; i--) {
             Path file = files.get(i);
@@ -119,11 +123,11 @@ final class WalCheck {
                 return new Result(Optional.of(message), Map.of());
             }
             if (check.isIncomplete()) {
-                torn.put(file, check.endOfRecords);
+                tornFiles.put(file, check.endOfRecords);
             }
             hasLaterRecords |= check.endOfIntactFragments > 0;
         }
-        return new Result(Optional.empty(), torn);
+        return new Result(Optional.empty(), tornFiles);
     }
 
     /** Returns the files of the log, the newest last. */
@@ -214,6 +218,10 @@ final class WalCheck {
         return true;
     }
 
+    /**
+     * Scans the intact fragments from the start of the file, and returns the offset at which they
+     * end. Also sets {@link #endOfRecords}.
+     */
     private int readRecords() {
         int offset = 0;
         while (isIntact(offset)) {
@@ -284,8 +292,9 @@ final class WalCheck {
     }
 
     /**
-     * Whether the gap is a harmless remnant of a log truncation by an earlier version. After a
-     * snapshot, those versions wrote two range deletions without an fsync, so a crash could leave
+     * Whether the gap, meaning the unreadable bytes that begin at {@code gapOffset}, is a harmless
+     * remnant of a log truncation. After a snapshot, earlier raft-lock versions wrote two range
+     * deletions without an fsync, so a crash could leave
      * only the second deletion on disk, at the end of the log. No entry can be missing, as the gap
      * is shorter than any entry.
      */

@@ -23,8 +23,8 @@ final class CloseOnError extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException) {
-            // Log only the address: the first Channel.toString() takes 30 ms, on the thread that
-            // must detect a leader's crash.
+            // Log the address rather than the channel. The first call to Channel.toString() takes
+            // 30 ms, which on this thread would delay the detection of a leader's crash.
             LOG.info(
                     "Raft connection with {} lost: {}",
                     ctx.channel().remoteAddress(),

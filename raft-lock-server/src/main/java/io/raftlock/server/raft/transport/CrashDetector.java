@@ -27,8 +27,9 @@ import java.util.function.Consumer;
  * closed, and its host refuses a new one. Neither is enough alone, as a firewall can cause each.
  * Owned by a dedicated event loop, which carries no Raft traffic.
  *
- * <p>A probe is a TCP connect without a handshake. A process that is ending may still accept one,
- * so probes are repeated a few times, unless the leader reconnects.
+ * <p>A probe opens a TCP connection and closes it without sending any data. A process that is
+ * exiting may still accept connections, so probes are repeated a few times, unless the leader
+ * reconnects.
  */
 public final class CrashDetector implements AutoCloseable {
     static final int MAX_PROBES = 8;
@@ -102,6 +103,7 @@ public final class CrashDetector implements AutoCloseable {
         if (watches.get(leader) != watch) {
             return;
         }
+        // Give up after the last probe, or if a fault injected by a test has cut the link.
         if (attempt > MAX_PROBES || !new Link(self, leader.getEndpoint(), faults).isOpen()) {
             watches.remove(leader);
             return;

@@ -21,6 +21,7 @@ record FormatProcessor(PeerFormats formats, Introductions introductions)
 
     @Override
     public String interest() {
+        // The class of the requests to handle: a format request is an Empty protobuf message.
         return Empty.class.getName();
     }
 }

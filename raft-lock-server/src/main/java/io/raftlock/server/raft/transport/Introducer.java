@@ -46,6 +46,7 @@ public final class Introducer implements AutoCloseable {
     public CompletableFuture<String> introduce(Endpoint peer, String text) {
         CompletableFuture<String> answer = new CompletableFuture<>();
         Link path = new Link(self, peer, faults);
+        // The network path is open unless a test has injected a fault.
         if (!path.isOpen()) {
             return CompletableFuture.failedFuture(new ConnectException("cut off"));
         }
@@ -75,7 +76,10 @@ public final class Introducer implements AutoCloseable {
         Future<?> unused = Sockets.stop(loops);
     }
 
-    /** Completes the future with the first response. */
+    /**
+     * Supplies this node's introduction, {@code own}, and completes {@code answer} with the peer's
+     * introduction. Refuses no peer.
+     */
     private record SingleExchange(String own, CompletableFuture<String> answer)
             implements Introductions {
         @Override
