@@ -29,13 +29,13 @@ final class NewMembers {
                 membership.version(),
                 membership.all().stream()
                         .map(MemberRecord::clientAddress)
-                        .filter(NewMembers::fits)
+                        .filter(NewMembers::isWithinSizeLimit)
                         .distinct()
                         .limit(ProtocolLimits.MAX_ADDRESSES)
                         .toList());
     }
 
-    private static boolean fits(String address) {
+    private static boolean isWithinSizeLimit(String address) {
         return address.getBytes(StandardCharsets.UTF_8).length <= ProtocolLimits.MAX_ADDRESS_BYTES;
     }
 }

@@ -18,19 +18,22 @@ public interface NodeFacts {
     /** Returns the client address of this node. */
     String ownAddress();
 
-    /** Returns the client address of a member; empty if it is unknown or this node itself. */
+    /**
+     * Returns the client address of another member, or an empty string if the id is unknown or
+     * identifies this node.
+     */
     String addressOfOther(String memberId);
 
     /** Returns why the session TTL is not allowed, or empty if it is. */
     Optional<String> objectionToTtl(long ttlMillis);
 
     /** Describes this node and its state. Responds asynchronously, on another thread. */
-    void status(Consumer<Response> answer);
+    void status(Consumer<Response> callback);
 
     /**
      * Lists the cluster members recorded in the log. Responds asynchronously, on another thread.
      */
-    void members(Consumer<Response> answer);
+    void members(Consumer<Response> callback);
 
     /** Returns the limits on Redis keys that this node sets while it is the leader. */
     default KeyLimits keyLimits() {

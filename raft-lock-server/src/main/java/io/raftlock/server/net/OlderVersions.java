@@ -20,6 +20,7 @@ final class OlderVersions {
     private OlderVersions() {}
 
     static boolean isVersion1(ClientConnection connection) {
+        // ProtocolLimits.VERSION is the oldest protocol version, not the current one.
         return connection.version() == ProtocolLimits.VERSION;
     }
 
@@ -67,8 +68,8 @@ final class OlderVersions {
     }
 
     /** Returns the refusal for exceeding a session or connection limit. */
-    static Response sessionLimitRefusal(ClientConnection to, String message) {
+    static Response sessionLimitRefusal(ClientConnection connection, String message) {
         return new Response.Refused(
-                isVersion1(to) ? ErrorCode.TOO_MANY_SESSIONS : ErrorCode.LIMIT_REACHED, message);
+                isVersion1(connection) ? ErrorCode.TOO_MANY_SESSIONS : ErrorCode.LIMIT_REACHED, message);
     }
 }

@@ -20,13 +20,13 @@ final class Page<T> {
 
     private final List<T> items = new ArrayList<>();
     private final int maxItems;
-    private final ToIntFunction<T> size;
+    private final ToIntFunction<T> sizeEstimator;
     private int bytesLeft;
 
-    private Page(int maxItems, int bytes, ToIntFunction<T> size) {
+    private Page(int maxItems, int maxBytes, ToIntFunction<T> sizeEstimator) {
         this.maxItems = Math.max(1, maxItems);
-        this.size = size;
-        bytesLeft = bytes;
+        this.sizeEstimator = sizeEstimator;
+        bytesLeft = maxBytes;
     }
 
     static Page<LockSummary> ofLocks(int maxItems) {
@@ -61,7 +61,7 @@ final class Page<T> {
 
     /** Adds the item, or returns false if the page is full. */
     boolean add(T item) {
-        bytesLeft -= size.applyAsInt(item);
+        bytesLeft -= sizeEstimator.applyAsInt(item);
         return bytesLeft >= 0 && items.size() < maxItems && items.add(item);
     }
 

@@ -36,7 +36,7 @@ final class Refusals {
 
     /**
      * Explains a refusal. The log does not record the reason, so the memory limit is assumed for
-     * any command that could grow the state.
+     * any command that could grow the state, and an outdated node for any other command.
      */
     static Response reasonFor(Command.Numbered command) {
         return MemoryGuard.maxBytesAdded(command) > 0

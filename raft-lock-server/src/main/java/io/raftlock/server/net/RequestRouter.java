@@ -100,7 +100,8 @@ public final class RequestRouter {
     }
 
     /**
-     * Appends the buffered commands, once a connection has routed all the requests it has received.
+     * Appends the buffered commands to the log. Called when a connection has routed all the
+     * requests that it has received so far.
      */
     void allRead() {
         log.appendOffered();
@@ -157,71 +158,72 @@ public final class RequestRouter {
     }
 
     /**
-     * Dispatches a request. Each case states who may send that kind of request and what handles it.
+     * Dispatches a request. The cases are grouped by who may send the request and which nodes serve
+     * it.
      */
-    void route(ClientConnection from, RequestFrame frame) {
+    void route(ClientConnection connection, RequestFrame frame) {
         long callId = frame.callId();
         Request request = frame.request();
         switch (request.kind()) {
             // Served by any node, to any caller.
             case HELLO ->
-                    from.send(
+                    connection.send(
                             callId,
                             new Response.Refused(ErrorCode.MALFORMED, "Hello was sent twice"));
-            case STATUS -> facts.status(status -> from.send(callId, status));
-            case MEMBERS -> facts.members(members -> from.send(callId, members));
+            case STATUS -> facts.status(status -> connection.send(callId, status));
+            case MEMBERS -> facts.members(members -> connection.send(callId, members));
             case DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER, DESCRIBE_PROGRESS ->
-                    administration.handle(request, response -> from.send(callId, response));
-            case DESCRIBE_NODE -> from.send(callId, facts.info());
+                    administration.handle(request, response -> connection.send(callId, response));
+            case DESCRIBE_NODE -> connection.send(callId, facts.info());
             case DESCRIBE_REDIS_PORT ->
-                    from.send(callId, new Response.RedisPort(facts.redisAddress()));
-            case DESCRIBE_EXPOSURE -> from.send(callId, new Response.Exposure(facts.exposure()));
+                    connection.send(callId, new Response.RedisPort(facts.redisAddress()));
+            case DESCRIBE_EXPOSURE -> connection.send(callId, new Response.Exposure(facts.exposure()));
 
             // Session and lock requests, served only by the leader.
             case OPEN_SESSION ->
                     onLeader(
-                            from,
+                            connection,
                             callId,
                             () ->
                                     sessionCalls.openSession(
-                                            from, callId, (Request.OpenSession) request));
+                                            connection, callId, (Request.OpenSession) request));
             case ATTACH ->
                     onLeader(
-                            from,
+                            connection,
                             callId,
-                            () -> sessionCalls.attach(from, callId, (Request.Attach) request));
+                            () -> sessionCalls.attach(connection, callId, (Request.Attach) request));
             case CLOSE_SESSION ->
                     onLeader(
-                            from,
+                            connection,
                             callId,
                             () ->
                                     sessionCalls.closeSession(
-                                            from, callId, (Request.CloseSession) request));
+                                            connection, callId, (Request.CloseSession) request));
             case GIVE_UP_SESSION -> {
                 Request.CloseSession close = ((Request.GiveUpSession) request).close();
-                onLeader(from, callId, () -> sessionCalls.giveUpSession(from, callId, close));
+                onLeader(connection, callId, () -> sessionCalls.giveUpSession(connection, callId, close));
             }
             case KEEP_ALIVE ->
                     onLeader(
-                            from,
+                            connection,
                             callId,
-                            () -> sessionCalls.keepAlive(from, frame, (Request.KeepAlive) request));
+                            () -> sessionCalls.keepAlive(connection, frame, (Request.KeepAlive) request));
             case FIRST_ATTEMPT -> {
                 Request.Transact transact = ((Request.FirstAttempt) request).request();
-                if (checkLeader(from, callId)
-                        && sessionCalls.checkAttached(from, callId, transact.session())) {
-                    keys.firstAttempt(from, callId, transact);
+                if (checkLeader(connection, callId)
+                        && sessionCalls.checkAttached(connection, callId, transact.session())) {
+                    keys.firstAttempt(connection, callId, transact);
                 }
             }
             case READ_VERSIONS -> {
                 Request.ReadVersions read = (Request.ReadVersions) request;
-                if (checkLeader(from, callId)
-                        && sessionCalls.checkAttached(from, callId, read.session())) {
-                    keys.readVersions(from, callId, read);
+                if (checkLeader(connection, callId)
+                        && sessionCalls.checkAttached(connection, callId, read.session())) {
+                    keys.readVersions(connection, callId, read);
                 }
             }
-            case IN_USE -> routeInUse(from, callId, (Request.InUse) request);
-            case CALLER_LEFT -> routeCallerLeft(from, callId, (Request.CallerLeft) request);
+            case IN_USE -> routeInUse(connection, callId, (Request.InUse) request);
+            case CALLER_LEFT -> routeCallerLeft(connection, callId, (Request.CallerLeft) request);
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
                     CANCEL_ACQUIRE,
@@ -236,31 +238,31 @@ public final class RequestRouter {
                     DELETE,
                     TRANSACT,
                     RENEW_TOKENS ->
-                    routeNumbered(from, callId, (Request.Numbered) request);
+                    routeNumbered(connection, callId, (Request.Numbered) request);
 
             // Queries, whose results are limited to what the caller may inspect.
             case DESCRIBE ->
-                    inspect(from, frame, view -> view.holder(((Request.Describe) request).name()));
+                    inspect(connection, frame, view -> view.holder(((Request.Describe) request).name()));
             case DESCRIBE_LOCK ->
                     inspect(
-                            from,
+                            connection,
                             frame,
                             view -> view.details(((Request.DescribeLock) request).name()));
             case INSPECT_LOCK ->
                     inspect(
-                            from,
+                            connection,
                             frame,
                             view -> view.details(((Request.InspectLock) request).name()));
-            case DESCRIBE_CALLER -> inspect(from, frame, Inspections.View::user);
+            case DESCRIBE_CALLER -> inspect(connection, frame, Inspections.View::user);
             case LIST_LOCKS ->
-                    list(from, frame, listing -> listing.locks((Request.ListLocks) request));
+                    list(connection, frame, listing -> listing.locks((Request.ListLocks) request));
             case LIST_STORED ->
-                    list(from, frame, listing -> listing.stored((Request.ListStored) request));
+                    list(connection, frame, listing -> listing.stored((Request.ListStored) request));
             case DESCRIBE_WAITS ->
-                    list(from, frame, listing -> listing.waits((Request.DescribeWaits) request));
+                    list(connection, frame, listing -> listing.waits((Request.DescribeWaits) request));
             case LIST_SESSIONS ->
                     list(
-                            from,
+                            connection,
                             frame,
                             listing ->
                                     listing.sessions(
@@ -268,101 +270,101 @@ public final class RequestRouter {
                                             sessions::silentMillis));
             case LIST_LOCKS_OF_SESSION ->
                     list(
-                            from,
+                            connection,
                             frame,
                             listing ->
                                     listing.locksOfSession(
                                             ((Request.ListLocksOfSession) request).session()));
-            case READ_HISTORY, LIST_BUSIEST -> inspections.history(from, frame);
+            case READ_HISTORY, LIST_BUSIEST -> inspections.history(connection, frame);
 
             // For administrators.
             case CHANGE_USER -> {
                 UserChange change = ((Request.ChangeUser) request).change();
-                adminRequests.administer(from, frame, call -> call.changeUser(change));
+                adminRequests.administer(connection, frame, call -> call.changeUser(change));
             }
             case SET_QUOTA -> {
                 Quota quota = ((Request.SetQuota) request).quota();
                 adminRequests.administer(
-                        from,
+                        connection,
                         frame,
                         call -> call.propose(new Command.SetQuota(quota), AuditText.of(quota)));
             }
             case FINALIZE_UPGRADE ->
                     adminRequests.administer(
-                            from, frame, call -> call.finalizeUpgrade(facts.newestFormat()));
+                            connection, frame, call -> call.finalizeUpgrade(facts.newestFormat()));
             case LIST_USERS ->
                     adminRequests.administer(
-                            from, frame, call -> call.listUsers((Request.ListUsers) request));
+                            connection, frame, call -> call.listUsers((Request.ListUsers) request));
             case LIST_QUOTAS ->
                     adminRequests.administer(
-                            from, frame, call -> call.listQuotas((Request.ListQuotas) request));
+                            connection, frame, call -> call.listQuotas((Request.ListQuotas) request));
             case END_SESSION ->
                     adminRequests.administer(
-                            from, frame, call -> call.endSession((Request.EndSession) request));
+                            connection, frame, call -> call.endSession((Request.EndSession) request));
             case CHANGE_MEMBERSHIP, READ_BACKUP, TRANSFER_LEADERSHIP ->
-                    adminRequests.administer(from, frame, call -> call.delegate(request));
+                    adminRequests.administer(connection, frame, call -> call.delegate(request));
 
             // These need only the right to force the release of the named locks.
             case FORCE_RELEASE ->
                     adminRequests.forceRelease(
-                            from,
+                            connection,
                             frame,
                             (Request.ForceRelease) request,
                             AdministrativeRequests.ANY_SESSION);
             case FORCE_RELEASE_OF_SESSION -> {
                 Request.ForceReleaseOfSession force = (Request.ForceReleaseOfSession) request;
-                adminRequests.forceRelease(from, frame, force.release(), force.session());
+                adminRequests.forceRelease(connection, frame, force.release(), force.session());
             }
             case FORCE_DELETE ->
-                    adminRequests.forceDelete(from, frame, (Request.ForceDelete) request);
+                    adminRequests.forceDelete(connection, frame, (Request.ForceDelete) request);
         }
     }
 
-    private void routeNumbered(ClientConnection from, long callId, Request.Numbered request) {
-        if (checkLeader(from, callId)
-                && sessionCalls.checkAttached(from, callId, request.session())) {
-            locks.handle(from, callId, request);
+    private void routeNumbered(ClientConnection connection, long callId, Request.Numbered request) {
+        if (checkLeader(connection, callId)
+                && sessionCalls.checkAttached(connection, callId, request.session())) {
+            locks.handle(connection, callId, request);
         }
     }
 
-    private void routeInUse(ClientConnection from, long callId, Request.InUse request) {
-        if (checkLeader(from, callId)
-                && sessionCalls.checkAttached(from, callId, request.session())) {
+    private void routeInUse(ClientConnection connection, long callId, Request.InUse request) {
+        if (checkLeader(connection, callId)
+                && sessionCalls.checkAttached(connection, callId, request.session())) {
             locks.inUse(request);
-            from.send(callId, new Response.Done());
+            connection.send(callId, new Response.Done());
         }
     }
 
-    private void routeCallerLeft(ClientConnection from, long callId, Request.CallerLeft request) {
-        if (checkLeader(from, callId)
-                && sessionCalls.checkAttached(from, callId, request.session())) {
-            answers.uncollectedAcquires().callerLeft(from, request);
-            from.send(callId, new Response.Done());
+    private void routeCallerLeft(ClientConnection connection, long callId, Request.CallerLeft request) {
+        if (checkLeader(connection, callId)
+                && sessionCalls.checkAttached(connection, callId, request.session())) {
+            answers.uncollectedAcquires().callerLeft(connection, request);
+            connection.send(callId, new Response.Done());
         }
     }
 
     private void inspect(
-            ClientConnection from,
+            ClientConnection connection,
             RequestFrame frame,
-            Function<Inspections.View, Response> answer) {
-        onLeader(from, frame.callId(), () -> inspections.handle(from, frame, answer));
+            Function<Inspections.View, Response> query) {
+        onLeader(connection, frame.callId(), () -> inspections.handle(connection, frame, query));
     }
 
-    private void list(ClientConnection from, RequestFrame frame, Function<Listing, Response> page) {
-        inspect(from, frame, view -> page.apply(view.listing()));
+    private void list(ClientConnection connection, RequestFrame frame, Function<Listing, Response> query) {
+        inspect(connection, frame, view -> query.apply(view.listing()));
     }
 
-    private void onLeader(ClientConnection from, long callId, Runnable handler) {
-        if (checkLeader(from, callId)) {
+    private void onLeader(ClientConnection connection, long callId, Runnable handler) {
+        if (checkLeader(connection, callId)) {
             handler.run();
         }
     }
 
     /** Returns whether this node is the leader, and redirects the client if not. */
-    private boolean checkLeader(ClientConnection from, long callId) {
+    private boolean checkLeader(ClientConnection connection, long callId) {
         boolean isLeading = log.isLeading();
         if (!isLeading) {
-            from.send(callId, answers.notLeader());
+            connection.send(callId, answers.notLeader());
         }
         return isLeading;
     }

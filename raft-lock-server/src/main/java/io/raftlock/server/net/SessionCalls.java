@@ -19,7 +19,8 @@ import java.util.Optional;
 
 /**
  * Opens, attaches, keeps alive and closes sessions, on the leader. Requests arrive on the event
- * loops; verdicts are delivered on the apply thread, and keep-alive results on the tick thread.
+ * loops; verdicts are delivered on the apply thread, and keep-alive results on the tick thread. In
+ * each method, {@code from} is the connection on which the request arrived.
  */
 final class SessionCalls {
     private final NodeFacts facts;
@@ -189,6 +190,7 @@ final class SessionCalls {
         }
     }
 
+    /** Returns a callback that runs {@code onAlive} on success, and otherwise sends the error. */
     private KeepAliveReply reply(
             ClientConnection from, long callId, SessionId session, Runnable onAlive) {
         return new KeepAliveReply() {

@@ -24,29 +24,29 @@ final class SessionPresence {
         lastHeardNanos = leaderNanos;
     }
 
-    synchronized void disconnect(ClientConnection from) {
-        if (connection == from) {
+    synchronized void disconnect(ClientConnection oldConnection) {
+        if (connection == oldConnection) {
             connection = null;
         }
     }
 
     /**
-     * Records that the session sent a message on {@code from}. Called on that connection's event
+     * Records that the session sent a message on {@code sourceConnection}. Called on that connection's event
      * loop.
      *
-     * <p>If the session has no connection, {@code from} becomes its connection again. This happens
-     * when a delayed attach has replaced {@code from} with a connection that then closed.
+     * <p>If the session has no connection, {@code sourceConnection} becomes its connection again. This happens
+     * when a delayed attach has replaced {@code sourceConnection} with a connection that then closed.
      */
-    void messageReceived(ClientConnection from, long leaderNanos) {
+    void messageReceived(ClientConnection sourceConnection, long leaderNanos) {
         lastHeardNanos = leaderNanos;
         if (connection == null) {
-            connectIfDisconnected(from);
+            connectIfDisconnected(sourceConnection);
         }
     }
 
-    private synchronized void connectIfDisconnected(ClientConnection from) {
+    private synchronized void connectIfDisconnected(ClientConnection sourceConnection) {
         if (connection == null) {
-            connection = from;
+            connection = sourceConnection;
         }
     }
 

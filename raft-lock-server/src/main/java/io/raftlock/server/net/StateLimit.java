@@ -15,15 +15,15 @@ public final class StateLimit {
      * and the garbage collector.
      */
     public static long ofOwnHeap() {
-        return percentOf(Runtime.getRuntime().maxMemory(), 40);
+        return percentOfAvailableHeap(Runtime.getRuntime().maxMemory(), 40);
     }
 
     /** Returns the limit of a node that runs inside an application. */
     public static long ofSharedHeap() {
-        return percentOf(Runtime.getRuntime().maxMemory(), 10);
+        return percentOfAvailableHeap(Runtime.getRuntime().maxMemory(), 10);
     }
 
-    private static long percentOf(long heapBytes, int percent) {
+    private static long percentOfAvailableHeap(long heapBytes, int percent) {
         return Math.max(MIN_BYTES, (heapBytes - BASE_BYTES) / 100 * percent);
     }
 }

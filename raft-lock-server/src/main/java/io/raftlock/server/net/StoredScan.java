@@ -30,7 +30,7 @@ final class StoredScan {
      * Fills the page and returns the next cursor, or an empty string if this is the last page.
      *
      * @param readAfter passes a batch of the entries after the given name to {@link #offer}, and
-     *     returns the name to resume after
+     *     returns the name after which to resume, or empty if no entries remain
      */
     String run(
             User user, String prefix, String cursor, Function<String, Optional<String>> readAfter) {

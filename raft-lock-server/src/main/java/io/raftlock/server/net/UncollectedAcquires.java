@@ -107,25 +107,25 @@ final class UncollectedAcquires {
 
     synchronized void leaderStopped() {
         term = NOT_LEADING;
-        // Keep hidden grants hidden: a keep-alive may still be answered, and the next leader may
-        // commit their cancels.
+        // Keep the watches of acquires that are being cancelled, so that their grants stay hidden:
+        // this node may still answer a keep-alive, and the next leader may commit the cancels.
         watches.removeIf(watch -> watch.visibility != Visibility.HIDDEN);
     }
 
     /** Called when an HTTP acquire has been applied. */
-    void applied(ClientConnection from, Request.Acquire acquire) {
+    void applied(ClientConnection connection, Request.Acquire acquire) {
         log.read(
                 state ->
                         watchIfUncollected(
-                                from, state, new AcquireId(acquire.session(), acquire.number())));
+                                connection, state, new AcquireId(acquire.session(), acquire.number())));
     }
 
     private synchronized boolean watchIfUncollected(
-            ClientConnection from, LockStateMachine state, AcquireId key) {
+            ClientConnection connection, LockStateMachine state, AcquireId key) {
         boolean isWatched = term != NOT_LEADING && isUncollected(state, key);
         if (isWatched) {
             Watch watch = watch(state, key, RECONNECT_GRACE_NANOS);
-            watch.callerWaitsAt(from);
+            watch.callerWaitsAt(connection);
             watch.hasReconnectGrace = true;
         }
         return isWatched;
@@ -146,13 +146,13 @@ final class UncollectedAcquires {
 
     /**
      * Answers a retry of an HTTP acquire that is waiting or granted, so that a long wait adds
-     * nothing to the log or the metrics. The answer may be stale: the gateway confirms it with a
+     * nothing to the log or the metrics. The answer may be stale, so the gateway confirms it with a
      * keep-alive.
      *
      * @return empty if the acquire has to go through the log
      */
     synchronized Optional<Response> answerRetry(
-            ClientConnection from,
+            ClientConnection connection,
             LockStateMachine state,
             Request.Acquire acquire,
             Answers answers) {
@@ -168,7 +168,7 @@ final class UncollectedAcquires {
                             "this requestId was used to ask for %d permits: repeat it unchanged, or use a new one"
                                     .formatted(claim.lock().mode().permits())));
         }
-        watchIfUncollected(from, state, key);
+        watchIfUncollected(connection, state, key);
         if (state.claimState(key.session(), key.number()) instanceof ClaimState.Holding holding) {
             Grant hold = holding.hold();
             return Optional.of(
@@ -185,15 +185,15 @@ final class UncollectedAcquires {
      * @return the state to report to the caller
      */
     ClaimState recordPoll(
-            ClientConnection from, LockStateMachine state, SessionId session, long number) {
+            ClientConnection connection, LockStateMachine state, SessionId session, long number) {
         ClaimState claim = state.claimState(session, number);
         return number < HttpNumbers.LOWEST
                 ? claim
-                : recordPoll(from, new AcquireId(session, number), claim);
+                : recordPoll(connection, new AcquireId(session, number), claim);
     }
 
     private synchronized ClaimState recordPoll(
-            ClientConnection from, AcquireId key, ClaimState claim) {
+            ClientConnection connection, AcquireId key, ClaimState claim) {
         Watch watch = watches.find(key);
         if (watch == null || claim instanceof ClaimState.Gone) {
             return claim;
@@ -204,15 +204,15 @@ final class UncollectedAcquires {
         if (claim instanceof ClaimState.Holding) {
             watch.visibility = Visibility.MAYBE_REPORTED;
         }
-        watch.callerWaitsAt(from);
+        watch.callerWaitsAt(connection);
         resetDeadline(watch, RECONNECT_GRACE_NANOS);
         return claim;
     }
 
-    synchronized void callerLeft(ClientConnection from, Request.CallerLeft request) {
+    synchronized void callerLeft(ClientConnection connection, Request.CallerLeft request) {
         Watch watch = watches.find(new AcquireId(request.session(), request.acquireNumber()));
         if (watch != null) {
-            watch.callerLeft(from);
+            watch.callerLeft(connection);
             makeDueIfAbandoned(watch);
         }
     }

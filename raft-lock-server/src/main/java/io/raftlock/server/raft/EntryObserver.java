@@ -16,7 +16,8 @@ import java.util.ServiceLoader;
 public interface EntryObserver {
     /**
      * Called when an entry has been applied, before any client learns of its effects. All clients
-     * wait meanwhile, as this runs on the apply thread. If it throws, the node stops, since an
+     * wait meanwhile, as this runs on the apply thread. If this method throws, the node stops,
+     * since an
      * audit must have no gaps.
      *
      * <p>After a restart, the entries since the last snapshot are reported again. Entries that this

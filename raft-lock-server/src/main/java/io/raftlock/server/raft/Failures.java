@@ -27,8 +27,8 @@ public final class Failures {
     }
 
     /** Records a failure and, if startup is complete, passes the first one to the fatal handler. */
-    public void report(String what, Throwable cause) {
-        Failure failure = note(what, cause);
+    public void report(String message, Throwable cause) {
+        Failure failure = note(message, cause);
         if (isStarted && isReported.compareAndSet(false, true)) {
             handler.fatal(failure.what(), failure.cause());
         }
@@ -40,14 +40,14 @@ public final class Failures {
      * is the leader, asks another member to take over. The delay lets that request be sent, which
      * saves the cluster an election timeout.
      */
-    public void reportAfterHandover(String what, Throwable cause) {
-        note(what, cause);
+    public void reportAfterHandover(String message, Throwable cause) {
+        note(message, cause);
         Thread thread =
                 new Thread(
                         () -> {
                             // Sleep until the deadline.
                             Polling.until(() -> false, Polling.deadlineIn(HANDOVER_TIME));
-                            report(what, cause);
+                            report(message, cause);
                         },
                         "raft-fatal");
         thread.setDaemon(true);
@@ -59,8 +59,8 @@ public final class Failures {
      * this before passing an error on to the engine, because the engine's own report omits the
      * reason.
      */
-    public Failure note(String what, Throwable cause) {
-        Failure newFailure = new Failure(what, cause);
+    public Failure note(String message, Throwable cause) {
+        Failure newFailure = new Failure(message, cause);
         Failure earlierFailure = firstFailure.compareAndExchange(null, newFailure);
         return earlierFailure == null ? newFailure : earlierFailure;
     }

@@ -5,8 +5,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 /**
  * A member of the cluster, as configured.
  *
- * @param raftHost where its peers reach it
- * @param clientAddress where clients reach it, as {@code host:port}
+ * @param raftHost the host at which the other members reach this member
+ * @param clientAddress the address at which clients reach this member, as {@code host:port}
  */
 public record Member(String id, String raftHost, int raftPort, String clientAddress) {
 

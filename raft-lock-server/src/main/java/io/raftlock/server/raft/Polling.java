@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 
 /** Polls a condition until a deadline. */
 public final class Polling {
-    private static final long STEP_NANOS = Duration.ofMillis(2).toNanos();
+    private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(2).toNanos();
 
     private Polling() {}
 
@@ -19,14 +19,14 @@ public final class Polling {
             if (deadlinePassed.getAsBoolean() || Thread.currentThread().isInterrupted()) {
                 return false;
             }
-            LockSupport.parkNanos(STEP_NANOS);
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
         return true;
     }
 
-    /** Returns a condition that becomes true once {@code time} has elapsed. */
-    public static BooleanSupplier deadlineIn(Duration time) {
+    /** Returns a condition that becomes true once {@code timeout} has elapsed. */
+    public static BooleanSupplier deadlineIn(Duration timeout) {
         long start = System.nanoTime();
-        return () -> System.nanoTime() - start >= time.toNanos();
+        return () -> System.nanoTime() - start >= timeout.toNanos();
     }
 }

@@ -177,10 +177,11 @@ class CheckedSnapshots extends LocalSnapshotStorage {
 
     private final class LocalWriter extends CheckedWriter {
         /**
-         * Replaces the last snapshot at once, so that nothing is left that could fail when the
+         * Adds the file and immediately replaces the last snapshot with the new one, so that
+         * nothing is left that could fail when the
          * engine closes the writer.
          *
-         * @throws UncheckedIOException if that fails, since the engine must learn of it
+         * @throws UncheckedIOException if the replacement fails, so that the engine is notified
          */
         @Override
         public boolean addFile(String name, @Nullable Message meta) {
@@ -314,7 +315,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
             try {
                 transfer.get();
             } catch (ExecutionException failure) {
-                // If this threw, the engine would wait for the transfer forever.
+                // If this method threw, the engine would wait for the transfer forever.
                 logFailure(failure);
                 markFailed();
             }

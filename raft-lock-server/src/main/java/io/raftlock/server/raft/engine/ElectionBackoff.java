@@ -62,8 +62,8 @@ public final class ElectionBackoff implements VoteStorage.Listener {
         long allowanceMillis =
                 Math.min(MAX_ALLOWANCE_MILLIS, SAVES_PER_VOTER * (nowMillis - saveStartMillis));
         voteTimer().reset((int) Math.min(MAX_TIMEOUT_MILLIS, timeoutMillis + allowanceMillis));
-        // If this node voted for another, make it wait for the extended timeout before starting its
-        // own election. The winner's first heartbeat overwrites this timestamp.
+        // If this node voted for another candidate, this node must wait for the extended timeout
+        // before starting its own election. The winner's first heartbeat overwrites this timestamp.
         PrivateField.of(node, "lastLeaderTimestamp").set(nowMillis + timeoutMillis - baseMillis);
     }
 

@@ -10,7 +10,10 @@ public interface ElectionControl {
 
     List<PeerId> voters();
 
-    /** Whether this node leads, or follows a leader whose election timeout is not over. */
+    /**
+     * Whether this node leads, or follows a leader that it has heard from within the election
+     * timeout.
+     */
     boolean hasLeader();
 
     /**

@@ -72,7 +72,10 @@ public final class ElectionNoise {
         return parts.stream().anyMatch(message::contains);
     }
 
-    /** Whether members have been unreachable for so long that a warning must be logged. */
+    /**
+     * Records a warning that a member is unreachable, and returns whether to log it. A warning is
+     * logged if such warnings have lasted longer than an election, and none was logged recently.
+     */
     private boolean isWarningDue(long nowMillis) {
         if (nowMillis - lastWarningMillis > GAP_MILLIS) {
             firstWarningMillis = nowMillis;

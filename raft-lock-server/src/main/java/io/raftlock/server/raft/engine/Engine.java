@@ -30,7 +30,10 @@ public final class Engine {
     private static final int CALLBACK_THREADS = 16;
     private static final int RPC_THREADS = 16;
 
-    /** Requests, such as votes and reads, that may wait for a thread; further ones are refused. */
+    /**
+     * The maximum number of requests, such as votes and reads, that may wait for a thread. Further
+     * requests are refused.
+     */
     private static final int RPC_QUEUE_CAPACITY = 1_024;
 
     private static final long MAX_WAL_BYTES = 128L << 20;
@@ -161,10 +164,10 @@ public final class Engine {
      * Returns a new single-thread executor for election tasks. Shutdown drops tasks not yet due.
      */
     public static ScheduledExecutorService elections() {
-        ScheduledThreadPoolExecutor thread =
+        ScheduledThreadPoolExecutor executor =
                 new ScheduledThreadPoolExecutor(1, daemonThreadFactory("raft-election"));
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        return thread;
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return executor;
     }
 
     /** Returns a new single-thread executor for a node's stall detection. */

@@ -97,8 +97,8 @@ public final class EngineElections implements ElectionControl {
 
     @Override
     public void abandonVote() {
-        boolean isFollower = withWriteLock(() -> node.getLeaderId() == null && expireIfFollower());
-        call(() -> (isFollower ? handleElectionTimeout : handleVoteTimeout).invoke(node));
+        boolean isLeaderlessFollower = withWriteLock(() -> node.getLeaderId() == null && expireIfFollower());
+        call(() -> (isLeaderlessFollower ? handleElectionTimeout : handleVoteTimeout).invoke(node));
     }
 
     /** Returns how many entries of its log the node has not applied; 0 unless it leads. */
@@ -112,7 +112,8 @@ public final class EngineElections implements ElectionControl {
 
     /**
      * Steps down and names a successor, if the node is the leader in {@code leaderTerm} and a
-     * majority has its whole log. The engine refuses a regular transfer until the term's first
+     * majority has its whole log. This method is needed because the engine refuses a regular
+     * leadership transfer until the term's first
      * entry is applied.
      *
      * @return whether the node has stepped down

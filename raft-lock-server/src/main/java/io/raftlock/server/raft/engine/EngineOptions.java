@@ -76,7 +76,8 @@ public final class EngineOptions {
         options.setSnapshotLogIndexMargin(tuning.snapshotMargin());
         options.setDisableCli(true);
         options.setRaftRpcThreadPoolSize(RPC_THREADS);
-        // The engine connects to peers with the node's write lock held.
+        // Keep this timeout short, because the engine connects to peers with the node's write lock
+        // held.
         options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MILLIS);
         options.setRpcDefaultTimeout(RPC_TIMEOUT_MILLIS);
         options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MILLIS);

@@ -10,7 +10,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the engine's callbacks for a cluster's nodes. The exception is the <i>send task</i>, which
+ * Runs the engine's callbacks for a cluster's nodes on pool threads, except for the <i>send
+ * task</i>, which
  * makes a replicator (the engine's sender for one follower) send a new entry. That task runs inline
  * on the appending thread, which saves waking one thread per follower. The entry goes to all
  * followers immediately; if it were delayed for one follower, a stall of another follower would
@@ -52,14 +53,14 @@ final class EnginePool extends ThreadPoolExecutor {
         if (!shouldRunInline(task)) {
             return super.submit(task);
         }
-        FutureTask<?> inline = new FutureTask<>(task, null);
+        FutureTask<?> inlineTask = new FutureTask<>(task, null);
         IS_SENDING.set(true);
         try {
-            inline.run();
+            inlineTask.run();
         } finally {
             IS_SENDING.set(false);
         }
-        return inline;
+        return inlineTask;
     }
 
     private static boolean shouldRunInline(Runnable task) {

@@ -3,7 +3,8 @@ package io.raftlock.server.raft.engine;
 import com.alipay.sofa.jraft.Node;
 
 /**
- * Reads the term and log indexes of a running engine. Takes none of its locks, so it never blocks,
+ * Reads the term and log indexes of a running engine. This class takes none of the engine's locks,
+ * so it never blocks,
  * and values may be slightly out of date. Thread-safe.
  */
 public final class EnginePositions {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * <p>One thread waits until tasks are due, and hands them to other threads. Each task takes the
  * lock of a follower's replicator, which may be held during slow disk I/O. If the tasks ran on the
  * timer thread, the heartbeats to all other followers would wait too, and the leader would consider
- * them dead.
+ * those followers dead.
  *
  * @param executor runs the tasks that are due
  */

@@ -84,7 +84,10 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
         }
     }
 
-    /** Makes a follower without a leader retry its pre-vote more often than once per timeout. */
+    /**
+     * Makes a follower without a leader retry its pre-vote up to three times per election timeout,
+     * instead of once.
+     */
     record PreVoteRetryTimer(Timer timer) implements Timer {
         static final int MAX_CHECKS_PER_TIMEOUT = 3;
 
