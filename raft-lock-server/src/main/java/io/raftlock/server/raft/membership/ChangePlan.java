@@ -18,8 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The plan for a requested membership change. A pure function of the membership and of which voters
- * are alive.
+ * The plan for a requested membership change. The plan depends only on the request, the current membership, and which voters are alive.
  */
 sealed interface ChangePlan {
     /** Nothing to do: the change is already complete or in progress. */
@@ -264,10 +263,10 @@ sealed interface ChangePlan {
 
     /** Plans to remove a voter and add it back with a different disk or address. */
     private static ChangePlan removeAndAdd(
-            Membership current, MemberRecord oldMember, MemberRecord next, Set<String> aliveIds) {
+            Membership current, MemberRecord oldMember, MemberRecord newRecord, Set<String> aliveIds) {
         String refusalReason = reasonToRefuseRemoval(current, oldMember.id(), aliveIds);
         if (refusalReason == null) {
-            refusalReason = addressConflict(current, next.addresses());
+            refusalReason = addressConflict(current, newRecord.addresses());
         }
         return refusalReason == null
                 ? new Next(
@@ -275,7 +274,7 @@ sealed interface ChangePlan {
                                 current,
                                 List.of(
                                         new MembershipStep.Remove(oldMember.id()),
-                                        new MembershipStep.Add(next))))
+                                        new MembershipStep.Add(newRecord))))
                 : new Refusal(refusalReason);
     }
 
@@ -284,8 +283,8 @@ sealed interface ChangePlan {
         if (current.voter(id).isEmpty()) {
             return unknownMemberMessage(current, id);
         }
-        int remaining = current.voters().size() - 1;
-        if (remaining == 0) {
+        int remainingVoters = current.voters().size() - 1;
+        if (remainingVoters == 0) {
             return "%s is the only member: add another one first".formatted(id);
         }
         List<String> deadVoters =
@@ -293,7 +292,7 @@ sealed interface ChangePlan {
                         .map(MemberRecord::id)
                         .filter(voter -> !voter.equals(id) && !aliveIds.contains(voter))
                         .toList();
-        return remaining - deadVoters.size() > remaining / 2
+        return remainingVoters - deadVoters.size() > remainingVoters / 2
                 ? null
                 : "without %s there would be no majority, as %s %s first"
                         .formatted(

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Keeps a node from leading while its replicated client address differs from its configured one.
+ * Keeps a node from leading while its client address in the replicated membership differs from the one in its configuration.
  * Either address could be the right one, and nodes cannot always reach client addresses to test
  * them. The node therefore transfers leadership to a voter without such a mismatch. Owned by the
  * {@link MembershipChanger} thread.
@@ -101,7 +101,7 @@ final class ClientAddressGuard {
                                                 newAddresses.client()));
     }
 
-    /** Returns the other voters that may lead. */
+    /** Returns the ids of the voters that are fit to lead, except {@code excludedId}. */
     private static List<String> eligibleLeaders(List<MemberView> members, String excludedId) {
         return members.stream()
                 .filter(member -> member.member().state() == MemberState.VOTER)

@@ -87,7 +87,7 @@ record Enrollment(
         return state == State.EMPTY || state == State.INVITED;
     }
 
-    /** Returns the newest member with that id. */
+    /** Returns the member with the given id. If the member is being removed and added again, it has two records, and the newer one is returned. */
     Optional<MemberRecord> member(String id) {
         return members.stream()
                 .filter(member -> member.id().equals(id))
@@ -141,11 +141,11 @@ record Enrollment(
             out.append("grace-millis=").append(origin.graceMillis()).append('\n');
             out.append("token-lead=").append(origin.tokenLead()).append('\n');
         }
-        members.forEach(member -> out.append("member=").append(line(member)).append('\n'));
+        members.forEach(member -> out.append("member=").append(formatMember(member)).append('\n'));
         return out + CHECKSUM + checksum(out.toString()) + "\n";
     }
 
-    private static String line(MemberRecord member) {
+    private static String formatMember(MemberRecord member) {
         return "%s %s %d %s"
                 .formatted(
                         idAndAddress(member),
@@ -175,37 +175,37 @@ record Enrollment(
             String key = line.substring(0, Math.max(separator, 0));
             String value = line.substring(separator + 1);
             if (key.equals("member")) {
-                members.add(member(value.split(" ", -1)));
+                members.add(parseMember(value.split(" ", -1)));
             } else {
                 fields.put(key, value);
             }
         }
         return new Enrollment(
-                state(fields.getOrDefault("state", "")),
+                parseState(fields.getOrDefault("state", "")),
                 fields.getOrDefault("disk", ""),
                 fields.getOrDefault("cluster", ""),
-                number(fields.getOrDefault("version", "0")),
+                parseNumber(fields.getOrDefault("version", "0")),
                 members,
                 new Origin(
-                        number(fields.getOrDefault("epoch", "0")),
-                        number(fields.getOrDefault("grace-millis", "0")),
-                        number(fields.getOrDefault("token-lead", "0"))));
+                        parseNumber(fields.getOrDefault("epoch", "0")),
+                        parseNumber(fields.getOrDefault("grace-millis", "0")),
+                        parseNumber(fields.getOrDefault("token-lead", "0"))));
     }
 
     /** Parses a member; versions before the replicated membership wrote only three parts. */
-    private static MemberRecord member(String[] parts) {
+    private static MemberRecord parseMember(String[] parts) {
         if (parts.length < 3) {
             throw new IllegalArgumentException("a member lacks its address or its disk");
         }
         return new MemberRecord(
                 parts[0],
                 parts[2],
-                parts.length > 3 ? (int) number(parts[3]) : 0,
+                parts.length > 3 ? (int) parseNumber(parts[3]) : 0,
                 parts[1],
                 parts.length > 4 ? parts[4] : "");
     }
 
-    private static long number(String text) {
+    private static long parseNumber(String text) {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException cause) {
@@ -213,7 +213,7 @@ record Enrollment(
         }
     }
 
-    private static State state(String text) {
+    private static State parseState(String text) {
         for (State state : State.values()) {
             if (state.text.equals(text)) {
                 return state;

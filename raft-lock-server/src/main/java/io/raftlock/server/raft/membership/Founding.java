@@ -22,16 +22,19 @@ public record Founding(String disk, String membershipText) {
      * Returns the restore grace period of the cluster in that data directory; 0 if it was not
      * restored.
      */
-    public static long graceMillisOf(Path root, String cluster, String nodeId)
+    public static long graceMillisOf(Path dataDir, String cluster, String nodeId)
             throws NodeStartException {
-        return DataDirectory.membership(root, cluster, nodeId, Enrollment::parse)
+        return DataDirectory.membership(dataDir, cluster, nodeId, Enrollment::parse)
                 .map(saved -> saved.origin().graceMillis())
                 .orElse(0L);
     }
 
     /**
-     * Generates a new cluster id and a disk id for the founding member. The numeric parameters
-     * become the cluster's {@link Origin}, with {@code epochBase} as its epoch.
+     * Generates a new cluster id and a disk id for the founding member. The other arguments are saved as the cluster's {@link Origin}.
+     *
+     * @param epochBase the number above which the cluster's fencing tokens start
+     * @param graceMillis the length of the restore grace period
+     * @param tokenLead how far {@code epochBase} exceeds the minimum that is derived from the clock
      */
     public static Founding of(Member member, long epochBase, long graceMillis, long tokenLead) {
         String disk = Enrollment.randomId();

@@ -39,7 +39,7 @@ public final class GraceKeeper {
     private long lastLogNanos = System.nanoTime() - LOG_INTERVAL_NANOS;
 
     /**
-     * Creates a keeper that listens to the registry for nodes of the old cluster.
+     * Creates a keeper that listens to the registry for nodes of the predecessor.
      *
      * @param tokenFloor returns a number above all tokens that any cluster has issued until now
      */
@@ -101,10 +101,11 @@ public final class GraceKeeper {
     }
 
     private void restartGracePeriod() {
-        // A cluster restored by an older version has no recorded duration, and may be unable to
-        // decode the command.
+        // A cluster restored by an older version has not recorded the length of its grace period,
+        // and its nodes may be unable to decode RestartGrace.
         if (graceMillis() > 0) {
-            // If the restore started the tokens above the floor, keep the same margin.
+            // A restore can start the tokens above tokenFloor, for example with --above. Adding
+            // tokenLead keeps them ahead by the same margin.
             long floor = tokenFloor.getAsLong() + registry.enrollment().origin().tokenLead();
             log.propose(
                     new Command.RestartGrace(floor, graceMillis()),

@@ -140,8 +140,8 @@ public final class Joining {
 
     private void save(Enrollment enrollment) throws IOException, NodeStartException {
         DataDirectory dataDirectory = directory();
-        // The directory was not locked while the node waited, so another process may have filled
-        // it.
+        // The directory was not locked while the node waited, so another process may have
+        // written data to it.
         if (!registry.enrollment().isMember() && DataDirectory.hasVoted(root)) {
             throw StartErrors.noLongerEmpty(settings);
         }
@@ -294,7 +294,7 @@ public final class Joining {
     }
 
     /**
-     * Checks the configured members against the log, unless membership is replicated. Also saves
+     * Checks the configured members against the voters in the Raft log, unless this node already has a replicated membership. Also saves
      * the enrollment if the directory comes from a version that saved none.
      *
      * @throws NodeStartException if this node is not in the log
@@ -350,7 +350,7 @@ public final class Joining {
                 logWait(
                         addition.expectedAt().isEmpty()
                                 ? notAddedMessage()
-                                : awaitedMessage(addition.expectedAt()));
+                                : pendingAdditionMessage(addition.expectedAt()));
                 pause(isStopped);
             }
         }
@@ -369,12 +369,12 @@ public final class Joining {
                         settings.mayBootstrap() ? "empty " + root : "set \"bootstrap\" to true");
     }
 
-    private String awaitedMessage(String address) throws NodeStartException {
+    private String pendingAdditionMessage(String expectedAddress) throws NodeStartException {
         Member self = settings.self();
-        if (!address.equals(self.raftAddress())) {
+        if (!expectedAddress.equals(self.raftAddress())) {
             return "The cluster awaits node %s at %s, not at %s: correct \"members\", or run \"raft-lock members update %s --raft %s\""
                     .formatted(
-                            self.id(), address, self.raftAddress(), self.id(), self.raftAddress());
+                            self.id(), expectedAddress, self.raftAddress(), self.id(), self.raftAddress());
         }
         return "Node %s waits until its cluster adds it".formatted(settings.nodeId());
     }

@@ -48,12 +48,12 @@ public final class MemberRegistry implements Introductions {
     private final String clusterName;
     private final String nodeId;
     private final boolean mayBootstrap;
-    private final Disk disk;
+    private final Disk enrollmentStore;
     private final Runnable onRemoved;
     private final AtomicLong lastLogNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
 
     /**
-     * Written under this object's lock, which is held while saving; read by any thread without it.
+     * Written under this object's lock. Readers do not need the lock, which is held during disk I/O.
      */
     private volatile Enrollment enrollment;
 
@@ -75,13 +75,13 @@ public final class MemberRegistry implements Introductions {
             String nodeId,
             boolean mayBootstrap,
             Enrollment enrollment,
-            Disk disk,
+            Disk enrollmentStore,
             Runnable onRemoved) {
         this.clusterName = clusterName;
         this.nodeId = nodeId;
         this.mayBootstrap = mayBootstrap;
         this.enrollment = enrollment;
-        this.disk = disk;
+        this.enrollmentStore = enrollmentStore;
         this.onRemoved = onRemoved;
     }
 
@@ -122,7 +122,7 @@ public final class MemberRegistry implements Introductions {
     synchronized void raiseEpoch(long epoch) {
         if (enrollment.isMember() && epoch > enrollment.origin().epoch()) {
             boolean unused =
-                    save(enrollment.withOrigin(enrollment.origin().withEpochAtLeast(epoch)));
+                    trySaveAndAdopt(enrollment.withOrigin(enrollment.origin().withEpochAtLeast(epoch)));
         }
     }
 
@@ -145,7 +145,7 @@ public final class MemberRegistry implements Introductions {
             Enrollment next =
                     enrollment.withState(
                             State.SUPERSEDED, enrollment.cluster(), enrollment.members());
-            boolean unused = save(next);
+            boolean unused = trySaveAndAdopt(next);
             enrollment = next;
             onRemoved.run();
         }
@@ -173,7 +173,7 @@ public final class MemberRegistry implements Introductions {
      * crash.
      */
     synchronized void saveAndAdopt(Enrollment next) throws IOException, NodeStartException {
-        disk.save(next);
+        enrollmentStore.save(next);
         enrollment = next;
     }
 
@@ -223,11 +223,13 @@ public final class MemberRegistry implements Introductions {
         return new Introduction(clusterName, nodeId, true, enrollment).text();
     }
 
+    /** Returns this node's introduction. */
     @Override
     public String own() {
         return new Introduction(clusterName, nodeId, false, enrollment).text();
     }
 
+    /** Returns the reason to refuse the node on an inbound connection, or null to accept it. */
     @Override
     public @Nullable String checkCaller(String introduction) {
         try {
@@ -243,6 +245,7 @@ public final class MemberRegistry implements Introductions {
         }
     }
 
+    /** Returns the reason to refuse the node on an outbound connection, or null to accept it. */
     @Override
     public @Nullable String checkPeer(String introduction) {
         try {
@@ -367,7 +370,7 @@ public final class MemberRegistry implements Introductions {
         }
         Enrollment next = enrollment.withMembers(version, members);
         boolean isRemoved = !next.hasMember(nodeId, enrollment.disk());
-        if (save(isRemoved ? next.withState(State.REMOVED, enrollment.cluster(), members) : next)
+        if (trySaveAndAdopt(isRemoved ? next.withState(State.REMOVED, enrollment.cluster(), members) : next)
                 && isRemoved) {
             onRemoved.run();
         }
@@ -394,11 +397,11 @@ public final class MemberRegistry implements Introductions {
                         .toList();
         Enrollment updated = enrollment.withState(State.MEMBER, clusterId, members);
         if (!updated.equals(enrollment)) {
-            boolean unused = save(updated);
+            boolean unused = trySaveAndAdopt(updated);
         }
     }
 
-    private boolean save(Enrollment next) {
+    private boolean trySaveAndAdopt(Enrollment next) {
         try {
             saveAndAdopt(next);
             return true;

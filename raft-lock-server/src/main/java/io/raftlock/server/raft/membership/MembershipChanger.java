@@ -60,9 +60,9 @@ public final class MembershipChanger implements AutoCloseable {
         /** Returns the running engine. */
         Node node();
 
-        void propose(long term, Command command, Consumer<Verdict> verdict);
+        void propose(long term, Command command, Consumer<Verdict> onVerdict);
 
-        /** Transfers leadership to another member, if any takes it in time. */
+        /** Transfers leadership to another member, if one takes over before the transfer times out. */
         void transferLeadership();
 
         /** Starts to transfer leadership to that voter. */
@@ -131,23 +131,23 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     /** Starts the change if it is possible. */
-    public void request(MembershipChange change, Consumer<Response> answer) {
+    public void request(MembershipChange change, Consumer<Response> onResponse) {
         if (queuedRequests.incrementAndGet() > MAX_QUEUED_REQUESTS) {
             queuedRequests.decrementAndGet();
-            answer.accept(new Response.Refused(ErrorCode.BUSY, "too many changes at once"));
+            onResponse.accept(new Response.Refused(ErrorCode.BUSY, "too many changes at once"));
             return;
         }
         execute(
                 () -> {
                     queuedRequests.decrementAndGet();
                     try {
-                        start(change, answer);
+                        start(change, onResponse);
                     } catch (RuntimeException failure) {
-                        answer.accept(new Response.Unknown(String.valueOf(failure.getMessage())));
+                        onResponse.accept(new Response.Unknown(String.valueOf(failure.getMessage())));
                         throw failure;
                     }
                 },
-                () -> answer.accept(new Response.NotLeader("")));
+                () -> onResponse.accept(new Response.NotLeader("")));
     }
 
     private void execute(Runnable task) {
@@ -182,15 +182,15 @@ public final class MembershipChanger implements AutoCloseable {
 
     // -- requests
 
-    private void start(MembershipChange change, Consumer<Response> answer) {
+    private void start(MembershipChange change, Consumer<Response> onResponse) {
         long term = group.leaderTerm();
         Membership current = group.membership();
         if (term == 0) {
-            answer.accept(new Response.NotLeader(""));
+            onResponse.accept(new Response.NotLeader(""));
             return;
         }
         if (!current.isKnown()) {
-            answer.accept(
+            onResponse.accept(
                     refused(
                             "the cluster does not store its membership yet: upgrade all nodes, and"
                                     + " try again when all are up"));
@@ -198,11 +198,11 @@ public final class MembershipChanger implements AutoCloseable {
         }
         ChangePlan plan = plan(current, change);
         if (plan instanceof ChangePlan.Refusal refusal) {
-            answer.accept(refused(refusal.reason()));
+            onResponse.accept(refused(refusal.reason()));
         } else if (plan instanceof ChangePlan.Next next) {
-            start(term, next, answer);
+            start(term, next, onResponse);
         } else {
-            answer.accept(new Response.ChangeAccepted(current.version()));
+            onResponse.accept(new Response.ChangeAccepted(current.version()));
         }
     }
 
@@ -216,12 +216,12 @@ public final class MembershipChanger implements AutoCloseable {
         return plan;
     }
 
-    private void start(long term, ChangePlan.Next next, Consumer<Response> answer) {
+    private void start(long term, ChangePlan.Next next, Consumer<Response> onResponse) {
         Membership newMembership = next.membership();
         if (next.newcomer() != null) {
             Newcomers.Check check = newcomers.check(next.newcomer());
             if (!check.refusalReason().isEmpty()) {
-                answer.accept(refused(check.refusalReason()));
+                onResponse.accept(refused(check.refusalReason()));
                 return;
             }
             newMembership = withDisk(newMembership, check.disk());
@@ -230,7 +230,7 @@ public final class MembershipChanger implements AutoCloseable {
         group.propose(
                 term,
                 new Command.SetMembership(newMembership),
-                verdict -> answer.accept(response(verdict)));
+                verdict -> onResponse.accept(response(verdict)));
     }
 
     private Response response(Verdict verdict) {
@@ -308,6 +308,7 @@ public final class MembershipChanger implements AutoCloseable {
         // notice that a new member has caught up.
         group.propose(term, new Command.Stamp(), verdict -> {});
         if (confirmedMembership != null && confirmedMembership.version() == current.version()) {
+            // The engine has carried out the first pending step, so record that step as complete.
             propose(term, confirmedMembership.afterNext());
         } else if (!isEngineBusy) {
             if (current.steps().get(0) instanceof MembershipStep.Remove remove) {
@@ -361,8 +362,7 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     /**
-     * Advances the addition of whichever new member is ready, so that a missing one does not block
-     * the others.
+     * Advances the addition of whichever new member is ready, so that a member that is down does not block the others. The chosen addition moves to the front of the pending steps.
      */
     private void advanceAnyAddition(long term, Membership current) {
         List<MembershipStep.Add> additions = current.nextAdditions();
@@ -445,11 +445,11 @@ public final class MembershipChanger implements AutoCloseable {
             long term, Membership current, MemberRecord member, boolean isAddition) {
         // Repeating a completed change is harmless: the engine confirms it again. Use a set,
         // because the engine would count a duplicate peer twice.
-        Set<PeerId> next = new LinkedHashSet<>(voters());
+        Set<PeerId> newVoters = new LinkedHashSet<>(voters());
         if (isAddition) {
-            next.add(Peers.of(member));
+            newVoters.add(Peers.of(member));
         } else {
-            next.remove(Peers.of(member));
+            newVoters.remove(Peers.of(member));
         }
         Closure done =
                 status ->
@@ -462,7 +462,7 @@ public final class MembershipChanger implements AutoCloseable {
                                         LOG.debug("Retrying {}: {}", member, status);
                                     }
                                 });
-        group.node().changePeers(new Configuration(next), done);
+        group.node().changePeers(new Configuration(newVoters), done);
         isEngineBusy = true;
     }
 

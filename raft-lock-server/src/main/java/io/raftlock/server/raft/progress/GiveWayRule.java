@@ -15,8 +15,7 @@ import java.util.Optional;
  */
 final class GiveWayRule {
     /**
-     * The delay tolerated before any handover. It leaves time to finish an election within five
-     * seconds, and exceeds the time that the slowest entries take.
+     * The delay tolerated before any handover. It is short enough for a new leader to be elected within five seconds of the start of a stall, but longer than a healthy node takes to process its slowest entries.
      */
     static final long TOLERATED_DELAY_MILLIS = 2_000;
 
@@ -26,6 +25,7 @@ final class GiveWayRule {
     private static final int MIN_DELAY_RATIO = 4;
 
     private static final long MAX_REPORT_AGE_MILLIS = 1_500;
+    /** How long the leader must stay healthy before the handover count is reset. */
     private static final long RECOVERY_MILLIS = 3_000;
 
     /** The number of handovers in the cluster since it last had a healthy leader. */

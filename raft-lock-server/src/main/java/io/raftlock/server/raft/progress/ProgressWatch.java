@@ -39,13 +39,13 @@ public final class ProgressWatch {
      * How long a leader that gives way waits for a leadership transfer before it withdraws, that
      * is, stops sending heartbeats and entries.
      */
-    private static final long TRANSFER_MILLIS = 400;
+    private static final long TRANSFER_WAIT_MILLIS = 400;
 
     /**
      * How long a leader that gives way stays withdrawn after its followers' election timeout has
      * expired.
      */
-    private static final long ELECTION_MILLIS = 2_200;
+    private static final long ELECTION_WAIT_MILLIS = 2_200;
 
     private final String nodeId;
     private final WatchedNode node;
@@ -53,6 +53,10 @@ public final class ProgressWatch {
     private final List<ThreadProbe> threadProbes;
     private final PendingWork work = new PendingWork();
     private final GiveWayRule rule = new GiveWayRule();
+    /**
+     * Records when the most advanced voter reached each log index, to measure how far the others
+     * lag.
+     */
     private final Timeline clusterTimeline = new Timeline();
     private final RecentPeak recentDelays = new RecentPeak();
 
@@ -106,7 +110,7 @@ public final class ProgressWatch {
         Sample sample = node.sample();
         long blockedMillis =
                 threadProbes.stream()
-                        .mapToLong(thread -> thread.blockedMillis(sample.isLeader(), nowMillis))
+                        .mapToLong(probe -> probe.blockedMillis(sample.isLeader(), nowMillis))
                         .max()
                         .orElse(0);
         Delay delay = work.delay(sample, blockedMillis, nowMillis);
@@ -155,10 +159,10 @@ public final class ProgressWatch {
             withdrawFromMillis = nowMillis;
             if (delay.stage() != Delay.Stage.COMMIT) {
                 node.transferTo(successor.get());
-                withdrawFromMillis += TRANSFER_MILLIS;
+                withdrawFromMillis += TRANSFER_WAIT_MILLIS;
             }
             withdrawUntilMillis =
-                    withdrawFromMillis + node.electionTimeoutMillis() + ELECTION_MILLIS;
+                    withdrawFromMillis + node.electionTimeoutMillis() + ELECTION_WAIT_MILLIS;
         }
         node.setWithdrawn(
                 (nowMillis >= withdrawFromMillis && nowMillis < withdrawUntilMillis)

@@ -2,10 +2,9 @@ package io.raftlock.server.raft.progress;
 
 /**
  * The state of a node's work at one moment. Each number is the index of the last log entry that has
- * reached that stage.
+ * reached the stage that its name denotes.
  *
- * @param isLeader whether the engine leads, even if the rest of the node has not learned of that
- *     yet
+ * @param isLeader whether the Raft engine considers this node the leader, even if it has not notified the rest of the node yet
  * @param hasProposals whether commands are waiting for their results
  */
 public record Sample(

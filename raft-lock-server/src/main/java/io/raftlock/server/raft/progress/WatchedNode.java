@@ -18,7 +18,7 @@ public interface WatchedNode {
     /** Returns the Raft addresses of all voters, by id. */
     Map<String, Endpoint> voters();
 
-    /** Returns the threads without which a leader cannot serve. */
+    /** Returns an executor for each thread that a leader needs in order to serve clients. */
     List<Executor> servingThreads();
 
     /**
@@ -28,7 +28,7 @@ public interface WatchedNode {
     String refusal();
 
     /** Starts a leadership transfer. */
-    void transferTo(String voter);
+    void transferTo(String voterId);
 
     /**
      * Sets whether this node is withdrawn. A withdrawn node sends nothing that would keep the

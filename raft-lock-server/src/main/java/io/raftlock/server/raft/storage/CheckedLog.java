@@ -73,7 +73,7 @@ public final class CheckedLog implements LogStorage {
         encoder = options.getLogEntryCodecFactory().encoder();
         decoder = options.getLogEntryCodecFactory().decoder();
         try {
-            // Checked first, as RocksDB writes to a log while it opens it, even to a damaged one.
+            // Check for damage first, because RocksDB writes even to a damaged log on opening it.
             WalCheck.Result walCheck = WalCheck.check(directory);
             if (walCheck.damage().isPresent()) {
                 return failInit(damageMessage("(" + walCheck.damage().get() + ")"));
@@ -99,7 +99,7 @@ public final class CheckedLog implements LogStorage {
 
     /**
      * Removes the term 0 entry with which earlier versions started a new log after installing a
-     * snapshot. With that as its last entry, a node would vote for any candidate.
+     * snapshot. A node whose log ended with that entry would vote for any candidate.
      */
     private void dropPlaceholder(RocksLog rocksLog) throws RocksDBException {
         LogEntry last = read(rocksLog.last());
@@ -108,10 +108,10 @@ public final class CheckedLog implements LogStorage {
         }
     }
 
-    private void addConfiguration(byte[] entry, ConfigurationManager members) {
+    private void addConfiguration(byte[] entry, ConfigurationManager configurations) {
         LogEntry change = Objects.requireNonNull(decoder).decode(entry);
         if (change != null) {
-            members.add(
+            configurations.add(
                     new ConfigurationEntry(
                             change.getId(),
                             new Configuration(change.getPeers(), change.getLearners()),
@@ -150,9 +150,9 @@ public final class CheckedLog implements LogStorage {
 
     @Override
     public @Nullable LogEntry getEntry(long index) {
-        LogEntry found = recentEntries.find(index);
-        if (found != null) {
-            return found;
+        LogEntry entry = recentEntries.find(index);
+        if (entry != null) {
+            return entry;
         }
         try {
             return read(index);
@@ -164,15 +164,15 @@ public final class CheckedLog implements LogStorage {
     }
 
     private @Nullable LogEntry read(long index) throws RocksDBException {
-        byte[] found = log().find(index);
-        return found == null ? null : Objects.requireNonNull(decoder).decode(found);
+        byte[] encodedEntry = log().find(index);
+        return encodedEntry == null ? null : Objects.requireNonNull(decoder).decode(encodedEntry);
     }
 
     @Override
     @Deprecated
     public long getTerm(long index) {
-        LogEntry found = getEntry(index);
-        return found == null ? 0 : found.getId().getTerm();
+        LogEntry entry = getEntry(index);
+        return entry == null ? 0 : entry.getId().getTerm();
     }
 
     // -- write
