@@ -8,7 +8,7 @@ import io.raftlock.server.redis.LuaValues.Table;
 import java.util.List;
 import java.util.Set;
 
-/** The functions that a script can call, by their full names. */
+/** The library functions that a script can call, identified by qualified name. */
 final class LuaLibrary {
     private static final Set<String> NAMES =
             Set.of(
@@ -39,6 +39,7 @@ final class LuaLibrary {
         }
     }
 
+    /** The execution path being evaluated, with its assumptions about the keys. */
     private final Branch branch;
 
     LuaLibrary(Branch branch) {
@@ -49,7 +50,7 @@ final class LuaLibrary {
     Object call(Member function, List<Object> arguments) {
         return switch (function.name()) {
             // These are equivalent here: if a command would fail, the whole script is refused.
-            case "redis.call", "redis.pcall" -> command(arguments);
+            case "redis.call", "redis.pcall" -> runCommand(arguments);
             case "redis.status_reply" ->
                     new Status(false, line(singleArgument(function, arguments)));
             case "redis.error_reply" -> error(line(singleArgument(function, arguments)));
@@ -67,7 +68,7 @@ final class LuaLibrary {
         };
     }
 
-    private Object command(List<Object> arguments) {
+    private Object runCommand(List<Object> arguments) {
         KeyCalls.requireAllowedInScripts(
                 LuaValues.text(arguments.isEmpty() ? NIL : arguments.get(0)));
         return new KeyCalls(branch, arguments).run();

@@ -5,8 +5,7 @@ import io.raftlock.server.redis.LuaValues.StoredValue;
 import io.raftlock.server.redis.LuaValues.Ttl;
 
 /**
- * Evaluates Lua's operators. A result that depends on the state of a key is decided by the {@link
- * Branch}.
+ * Evaluates Lua's operators. The state of the keys is unknown during evaluation, so a result that depends on a key follows the assumptions of the current execution path, the {@link Branch}.
  */
 final class LuaOperators {
     private static final int MAX_STRING_BYTES = 1_024;
@@ -29,6 +28,7 @@ final class LuaOperators {
             case "not" -> !isTrue(operand);
             case "-" -> -LuaValues.number(operand);
             case "#" -> (double) length(operand);
+            // The parser represents parentheses as a unary operator.
             default -> operand;
         };
     }
@@ -135,10 +135,10 @@ final class LuaOperators {
     }
 
     private boolean isBelow(Ttl ttl, double bound) {
-        long unit = ttl.unitMillis();
+        long unitMillis = ttl.unitMillis();
         // Convert the bound to the key's original remaining time in milliseconds, by undoing the
         // rounding and whatever the script has added.
         return branch.hadTtlBelow(
-                ttl.key(), LuaValues.wholeNumber(bound) * unit - unit / 2 - ttl.addedMillis());
+                ttl.key(), LuaValues.wholeNumber(bound) * unitMillis - unitMillis / 2 - ttl.addedMillis());
     }
 }

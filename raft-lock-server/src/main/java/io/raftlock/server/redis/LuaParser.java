@@ -82,9 +82,9 @@ final class LuaParser {
     }
 
     /** Reads a block and its {@code end}. */
-    private Block body(boolean isLoop) {
+    private Block body(boolean allowsBreak) {
         boolean wasInLoop = isInLoop;
-        isInLoop = isLoop;
+        isInLoop = allowsBreak;
         Block body = block();
         isInLoop = wasInLoop;
         expect("end");
@@ -144,7 +144,7 @@ final class LuaParser {
         expect("(");
         List<String> parameters = nextIs(")") ? List.of() : names();
         expect(")");
-        return new Lua.LocalFunction(name, parameters, body(false));
+        return new Lua.LocalFunction(name, parameters, body(/* allowsBreak= */ false));
     }
 
     private Statement loop() {
@@ -155,7 +155,7 @@ final class LuaParser {
             Expression last = expression(0);
             Expression step = accept(",") ? expression(0) : new Constant(1.0);
             expect("do");
-            return new Lua.ForRange(names.get(0), first, last, step, body(true));
+            return new Lua.ForRange(names.get(0), first, last, step, body(/* allowsBreak= */ true));
         }
         expect("in");
         String iterator = name();
@@ -166,7 +166,7 @@ final class LuaParser {
         Expression list = expression(0);
         expect(")");
         expect("do");
-        return new Lua.ForEach(names, list, body(true));
+        return new Lua.ForEach(names, list, body(/* allowsBreak= */ true));
     }
 
     /** Reads the names of new variables. */

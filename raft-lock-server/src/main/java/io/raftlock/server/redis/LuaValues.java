@@ -16,8 +16,7 @@ final class LuaValues {
             Pattern.compile("\\s*+[-+]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)([eE][-+]?[0-9]++)?\\s*+");
 
     /**
-     * Non-decimal strings that real Lua may convert: those that C parses as numbers, or truncates
-     * at a NUL.
+     * Matches non-decimal strings that real Lua may still convert to numbers: hexadecimal, infinity, NaN, and any string that contains a NUL, where the C parser stops reading.
      */
     private static final Pattern NON_DECIMAL_NUMBER =
             Pattern.compile("(?is)\\s*+[-+]?(0x|inf|nan).*|.*\0.*");
@@ -93,8 +92,8 @@ final class LuaValues {
      */
     record Ttl(int key, long addedMillis, long unitMillis) {
         /** Returns the concrete value, given the time that remained before any change. */
-        long resolve(long leftMillis) {
-            return Math.floorDiv(leftMillis + addedMillis + unitMillis / 2, unitMillis);
+        long resolve(long remainingMillis) {
+            return Math.floorDiv(remainingMillis + addedMillis + unitMillis / 2, unitMillis);
         }
     }
 

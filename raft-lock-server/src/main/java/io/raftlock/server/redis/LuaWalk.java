@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * A tree-walking interpreter that follows one execution path through a script, with given KEYS and
- * ARGV. It changes no keys: the {@link Branch} records what the script would do.
+ * ARGV. It changes no keys: the {@link Branch} records what the script would do. All work is charged to a budget of steps, and a script that exhausts the budget is refused.
  */
 final class LuaWalk {
     private static final int MAX_DEPTH = 120;
@@ -152,6 +152,7 @@ final class LuaWalk {
         if (target instanceof Lua.Index index) {
             Table table = table(evaluate(index.table()));
             Object key = evaluate(index.key());
+            // A non-numeric key becomes the invalid index 0, which the table refuses.
             table.set(key instanceof Double ? LuaValues.wholeNumber(key) : 0, evaluate(source));
             return;
         }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Resolves the master address that this node reports as a Sentinel. This is the leader's Redis
- * address, which only the leader knows. If the leader has no Redis port, the node reports its own,
+ * address, which only the leader knows. If the leader has no Redis port, the node reports its own address,
  * since any node serves any command.
  */
 final class Master {
@@ -91,7 +91,7 @@ final class Master {
         }
     }
 
-    /** Completes with the address, or fails with {@link HangUp} on timeout. */
+    /** Completes with the address, or fails with {@link HangUp} on timeout. That failure closes the connection, so that the client tries another Sentinel. */
     CompletableFuture<HostPort> await() {
         CompletableFuture<HostPort> result = new CompletableFuture<>();
         await(result, platform.nanoTime());

@@ -51,7 +51,7 @@ final class OpenConnections {
      * Creates an empty registry.
      *
      * @param maxProtectedSubscribers the maximum number of subscribers that are protected from
-     *     eviction at the connection limit. There is a maximum because anyone can subscribe
+     *     eviction at the connection limit. The number is limited because subscribing requires no authentication
      */
     OpenConnections(
             GatewayNode node,
@@ -98,7 +98,7 @@ final class OpenConnections {
             long nowNanos = platform.nanoTime();
             if (!node.leadership().leaderId().isEmpty()) {
                 leaderSeenNanos = nowNanos;
-                publish(nowNanos);
+                publishMasterChange(nowNanos);
             } else if (nowNanos - leaderSeenNanos > LEADERLESS_TIMEOUT_NANOS) {
                 closeConnectionsOpenedBefore(nowNanos - LEADERLESS_TIMEOUT_NANOS);
             }
@@ -107,7 +107,7 @@ final class OpenConnections {
         }
     }
 
-    private void publish(long nowNanos) {
+    private void publishMasterChange(long nowNanos) {
         HostPort address = subscribers.isEmpty() ? null : master.current();
         if (address != null && !address.equals(lastMaster)) {
             lastMaster = address;

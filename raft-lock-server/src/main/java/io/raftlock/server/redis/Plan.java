@@ -17,9 +17,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A command or script compiled to one transaction, with a reply for each {@link Branch}. All
- * branches are explored before anything is sent, so a script is refused if any of them is
- * unsupported.
+ * A command or script compiled to one transaction, with a reply for each execution path ({@link Branch}). All
+ * branches are explored before anything is sent, so a script is refused if any of them is unsupported.
+ *
+ * <p>The transaction first evaluates its tests on the keys. Each change has a {@link Guard}, which specifies the test results under which the change is applied.
  */
 final class Plan {
     /** What GET returns for a name that is in use as a lock other than a Redis key. */
@@ -47,23 +48,23 @@ final class Plan {
      */
     Plan(KeyNames names, Function<Branch, Object> evaluator) {
         context = new PlanContext(names);
-        Map<Change, Set<Guard>> changes = new LinkedHashMap<>();
-        Deque<Guard> unexplored = new ArrayDeque<>(List.of(Guard.ALWAYS));
-        while (!unexplored.isEmpty()) {
-            Branch branch = new Branch(context, unexplored.pop());
+        Map<Change, Set<Guard>> guardsByChange = new LinkedHashMap<>();
+        Deque<Guard> unexploredBranches = new ArrayDeque<>(List.of(Guard.ALWAYS));
+        while (!unexploredBranches.isEmpty()) {
+            Branch branch = new Branch(context, unexploredBranches.pop());
             context.spendSteps(1);
             replyElements = 0;
             ReplyBuilder replyBuilder = replyBuilder(branch, evaluator.apply(branch), 0);
             outcomes.add(new Outcome(branch.assumptions(), replyBuilder));
-            unexplored.addAll(branch.alternatives());
+            unexploredBranches.addAll(branch.alternatives());
             for (Change change : branch.changes()) {
                 merge(
-                        changes.computeIfAbsent(change, any -> new LinkedHashSet<>()),
+                        guardsByChange.computeIfAbsent(change, any -> new LinkedHashSet<>()),
                         branch.assumptions());
             }
         }
         List<Step> steps = new ArrayList<>();
-        changes.forEach(
+        guardsByChange.forEach(
                 (change, guards) -> guards.forEach(guard -> steps.add(new Step(guard, change))));
         if (steps.size() > KeyTransaction.MAX_STEPS) {
             throw new UnsupportedScript("has too many conditions");

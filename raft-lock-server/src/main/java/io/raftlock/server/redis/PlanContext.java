@@ -61,7 +61,7 @@ final class PlanContext {
         return keys.size() - 1;
     }
 
-    /** Returns the bit that stands for a test in guards. */
+    /** Returns the bit that represents a test in a {@link Guard}, adding the test if it is new. */
     long bitOf(Test test) {
         if (!tests.contains(test)) {
             if (tests.size() == KeyTransaction.MAX_TESTS) {
@@ -91,7 +91,7 @@ final class PlanContext {
         return null;
     }
 
-    /** Whether the assumptions establish that the key is free, or match its value or version. */
+    /** Whether the assumptions establish that the key is free, or that it has a given value, value prefix or version. */
     boolean identifiesHolder(int key, Guard assumptions) {
         for (int i = 0; i < tests.size(); i++) {
             Test test = tests.get(i);
@@ -107,8 +107,8 @@ final class PlanContext {
         return false;
     }
 
-    private static boolean isSet(long bits, int test) {
-        return (bits >>> test & 1) != 0;
+    private static boolean isSet(long bits, int testIndex) {
+        return (bits >>> testIndex & 1) != 0;
     }
 
     private static boolean isValueTest(Test test) {

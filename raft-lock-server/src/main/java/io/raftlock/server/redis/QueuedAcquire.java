@@ -34,7 +34,7 @@ final class QueuedAcquire {
     private static final long MAX_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     /** Requires that a transaction's first test, whether the key exists, is false. */
-    private static final Guard IF_FREE = new Guard(0, 1);
+    private static final Guard IF_FREE = new Guard(/* ifTrue= */ 0, /* ifFalse= */ 1);
 
     private final Upstreams upstreams;
     private final LockName name;
@@ -129,15 +129,21 @@ final class QueuedAcquire {
                         number,
                         answeredUpTo,
                         /* queue= */ true,
-                        new LockRequest(name, number, 0, "RAFTLOCK.ACQUIRE"));
+                        new LockRequest(name, number, /* maxHoldMillis= */ 0, "RAFTLOCK.ACQUIRE"));
         return sentAcquire;
     }
 
+    /**
+     * Creates the key if the test results satisfy the guard, and replies with nil otherwise.
+     *
+     * @param action {@code TAKE} to acquire a free lock, or {@code ADOPT} to convert the session's
+     *     hold into the key
+     */
     private CompletableFuture<Reply> createKey(
             Upstream upstream, List<Test> tests, Guard guard, Action action) {
         Step step = new Step(guard, new Change(0, action, value, ttlMillis));
         long sentNanos = upstreams.nanoTime();
-        return upstream.transact(new KeyTransaction(List.of(name), tests, List.of(step), false))
+        return upstream.transact(new KeyTransaction(List.of(name), tests, List.of(step), /* readsValues= */ false))
                 .thenApply(
                         result ->
                                 guard.admits(result.trueTests())

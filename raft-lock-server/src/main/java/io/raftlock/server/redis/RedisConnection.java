@@ -82,6 +82,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
 
     private final Channel channel;
     private final Commands commands;
+
+    /** This connection's share of the node's limit on unanswered commands. */
     private final Backlog.Share backlog;
     private final RedisMetrics metrics;
     private final ArrayDeque<Slot> unansweredSlots = new ArrayDeque<>();
@@ -123,8 +125,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             unstartedSlots.add(slot);
             return;
         }
-        if (backlogError instanceof Reply.Failure full && full.line().startsWith(Refusal.POLICY)) {
-            metrics.recordPolicyRefusal(commands.host(), new Refusal(full.line()));
+        if (backlogError instanceof Reply.Failure failure && failure.line().startsWith(Refusal.POLICY)) {
+            metrics.recordPolicyRefusal(commands.host(), new Refusal(failure.line()));
         }
         if (isReadingMulti || Multi.changesContext(name)) {
             // If only this command were refused, later ones would run without a WATCH, as a partial
@@ -132,10 +134,10 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             end(backlogError);
             return;
         }
-        Slot last = unansweredSlots.peekLast();
-        if (last != null && last.command == null) {
-            last.count++;
-            if (last.count > MAX_CONSECUTIVE_REFUSALS) {
+        Slot newestSlot = unansweredSlots.peekLast();
+        if (newestSlot != null && newestSlot.command == null) {
+            newestSlot.count++;
+            if (newestSlot.count > MAX_CONSECUTIVE_REFUSALS) {
                 channel.config().setAutoRead(false);
             }
         } else {
@@ -195,11 +197,11 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         CompletableFuture<Void> unused = allRepliesWritten.thenRun(() -> Sockets.close(channel));
     }
 
-    private void end(@Nullable Reply last) {
+    private void end(@Nullable Reply finalReply) {
         if (!isEnding) {
             isEnding = true;
             Slot slot = new Slot(null, 0);
-            slot.reply = last;
+            slot.reply = finalReply;
             slot.isLast = true;
             unansweredSlots.add(slot);
         }
@@ -237,10 +239,10 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         if (unstartedSlots.isEmpty() || isExclusiveTaskRunning || hasYielded || isBlocked) {
             return;
         }
-        Slot first = unansweredSlots.peek();
+        Slot oldestUnansweredSlot = unansweredSlots.peek();
         int room =
                 Math.max(
-                        first == unstartedSlots.peek() ? 1 : 0,
+                        oldestUnansweredSlot == unstartedSlots.peek() ? 1 : 0,
                         PIPELINE_WINDOW - (unansweredSlots.size() - unstartedSlots.size()));
         Set<LockName> blockedKeys = new HashSet<>(keysInUse);
         for (Slot next : firstUnstarted(room)) {
@@ -254,7 +256,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             next.task = task;
             boolean isReady =
                     task.isExclusive()
-                            ? next == first
+                            ? next == oldestUnansweredSlot
                             : Collections.disjoint(blockedKeys, task.keys());
             blockedKeys.addAll(task.keys());
             if (isReady && unstartedSlots.remove(next)) {
@@ -271,12 +273,12 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
      * soon as it starts and change the queue.
      */
     private List<Slot> firstUnstarted(int limit) {
-        List<Slot> first = new ArrayList<>();
+        List<Slot> oldestSlots = new ArrayList<>();
         for (Iterator<Slot> slots = unstartedSlots.iterator();
-                slots.hasNext() && first.size() < limit; ) {
-            first.add(slots.next());
+                slots.hasNext() && oldestSlots.size() < limit; ) {
+            oldestSlots.add(slots.next());
         }
-        return first;
+        return oldestSlots;
     }
 
     private void resume() {

@@ -44,7 +44,7 @@ public final class RedisListener implements AutoCloseable {
     private final EventLoopGroup loops = Sockets.loops(1, "redis-io");
     private final Backlog backlog = new Backlog();
     private final @Nullable TlsPort tls;
-    private final ConnectionLimit limit;
+    private final ConnectionLimit connectionLimit;
     private final Connector connector;
     private final Commands.Shared shared;
     private final OpenConnections openConnections;
@@ -59,7 +59,7 @@ public final class RedisListener implements AutoCloseable {
         ServerConfig config = nodeConfig.server();
         this.tls = tls == null ? null : tls.redisPort();
         int maxConnections = config.limits().connections();
-        limit =
+        connectionLimit =
                 new ConnectionLimit(
                         Math.min(MAX_CONNECTIONS, maxConnections),
                         RedisConnection.CLOSE_LOG,
@@ -80,7 +80,7 @@ public final class RedisListener implements AutoCloseable {
                 new Commands.Shared(
                         upstreams,
                         new Scripts(),
-                        new RedisMetrics(limit::count),
+                        new RedisMetrics(connectionLimit::count),
                         new Sentinel.Service(
                                 Words.encodeUtf8(config.cluster()),
                                 config.members().size() - 1,
@@ -106,7 +106,7 @@ public final class RedisListener implements AutoCloseable {
      */
     public void open(InetSocketAddress address) throws IOException {
         connector.open();
-        ChannelFuture bound =
+        ChannelFuture bindFuture =
                 Sockets.server()
                         .group(loops)
                         .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
@@ -114,13 +114,13 @@ public final class RedisListener implements AutoCloseable {
                         .childHandler(new Initializer(this::accept))
                         .bind(address)
                         .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException(bound.cause().getMessage(), bound.cause());
+        if (!bindFuture.isSuccess()) {
+            throw new IOException(bindFuture.cause().getMessage(), bindFuture.cause());
         }
     }
 
     private void accept(Channel channel) {
-        if (!limit.admit(channel, System.nanoTime())) {
+        if (!connectionLimit.admit(channel, System.nanoTime())) {
             if (tls == null) {
                 ChannelFuture unused =
                         channel.writeAndFlush(
@@ -156,13 +156,13 @@ public final class RedisListener implements AutoCloseable {
         return new Commands.Events() {
             @Override
             public void onAuthenticated() {
-                limit.trust(channel);
+                connectionLimit.trust(channel);
             }
 
             @Override
             public void onSubscribed() {
                 if (openConnections.addSubscriber(channel.pipeline().get(RedisConnection.class))) {
-                    limit.trust(channel);
+                    connectionLimit.trust(channel);
                 }
             }
         };

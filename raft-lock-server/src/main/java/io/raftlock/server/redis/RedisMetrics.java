@@ -42,7 +42,7 @@ final class RedisMetrics implements MeterBinder {
     /**
      * Counts and logs the refusal of a command that Redis would have accepted. The refusal is
      * logged because libraries often swallow the error, and silently skip a job or leave a lock
-     * held until it expires. Each kind of reason is logged once a minute.
+     * held until it expires. Each kind of reason is logged at most once a minute.
      */
     void recordPolicyRefusal(String host, Refusal refusal) {
         policyRefusals.incrementAndGet();

@@ -37,12 +37,12 @@ final class Scripts {
         if (keyCount > words.size() - 3) {
             throw new Refusal("ERR Number of keys can't be greater than number of args");
         }
-        String script = words.get(1);
+        String sourceOrHash = words.get(1);
         int firstArgument = 3 + (int) keyCount;
         Lua.Block syntaxTree =
                 words.get(0).equalsIgnoreCase("EVALSHA")
-                        ? find(script)
-                        : add(evalScripts, hash(script), script);
+                        ? find(sourceOrHash)
+                        : add(evalScripts, hash(sourceOrHash), sourceOrHash);
         List<String> keys = words.subList(3, firstArgument);
         List<String> arguments = words.subList(firstArgument, words.size());
         return branch -> new LuaWalk(branch, keys, arguments).resultOf(syntaxTree);
@@ -81,11 +81,12 @@ final class Scripts {
     }
 
     private Lua.@Nullable Block lookUp(String hash) {
-        String lowerCase = hash.toLowerCase(Locale.ROOT);
-        Lua.Block script = loadedScripts.get(lowerCase);
-        return script == null ? evalScripts.get(lowerCase) : script;
+        String lowerCaseHash = hash.toLowerCase(Locale.ROOT);
+        Lua.Block script = loadedScripts.get(lowerCaseHash);
+        return script == null ? evalScripts.get(lowerCaseHash) : script;
     }
 
+    /** Returns the parsed script, caching it if it is new. A full table evicts its least recently used script. */
     private static Lua.Block add(Map<String, Lua.Block> table, String hash, String source) {
         Lua.Block script = table.computeIfAbsent(hash, unknown -> LuaParser.parse(source));
         if (table.size() > MAX_PER_TABLE) {

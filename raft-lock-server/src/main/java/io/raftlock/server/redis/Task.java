@@ -25,8 +25,8 @@ record Task(
         this(keys, isExclusive, work, Refusal::reply);
     }
 
-    Task withRefusalReply(Function<Refusal, Reply> other) {
-        return new Task(keys, isExclusive, work, other);
+    Task withRefusalReply(Function<Refusal, Reply> newRefusalReply) {
+        return new Task(keys, isExclusive, work, newRefusalReply);
     }
 
     boolean needsLeader() {
