@@ -58,6 +58,7 @@ final class AcquireWatches {
             this.visibility = visibility;
         }
 
+        /** Records that a caller is waiting at the gateway. Only the latest gateways are kept. */
         void callerWaitsAt(ClientConnection gateway) {
             gateways.remove(gateway);
             gateways.add(gateway);

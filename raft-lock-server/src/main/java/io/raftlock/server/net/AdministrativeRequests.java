@@ -70,17 +70,17 @@ final class AdministrativeRequests {
     }
 
     /** Serves a request that needs the right to administer the cluster. */
-    void administer(ClientConnection from, RequestFrame frame, Consumer<Call> handler) {
+    void administer(ClientConnection connection, RequestFrame frame, Consumer<Call> handler) {
         authorize(
-                from,
+                connection,
                 frame,
                 List.of(),
-                () -> "\"%s\" may not administer the cluster".formatted(from.caller().name()),
+                () -> "\"%s\" may not administer the cluster".formatted(connection.caller().name()),
                 handler);
     }
 
     void forceRelease(
-            ClientConnection from,
+            ClientConnection connection,
             RequestFrame frame,
             Request.ForceRelease force,
             SessionId session) {
@@ -93,8 +93,8 @@ final class AdministrativeRequests {
         Supplier<String> denialMessage =
                 () ->
                         RefusalText.mayNot(
-                                from.caller().name(),
-                                mayForceRelease(from.caller(), name)
+                                connection.caller().name(),
+                                mayForceRelease(connection.caller(), name)
                                         ? "free the locks that are held together with"
                                         : "free",
                                 List.of(name));
@@ -102,7 +102,7 @@ final class AdministrativeRequests {
                 new Command.ForceRelease(
                         name, force.token(), force.graceMillis(), force.reason(), session);
         authorize(
-                from,
+                connection,
                 frame,
                 affectedLocks,
                 denialMessage,
@@ -112,8 +112,8 @@ final class AdministrativeRequests {
                                 AuditText.of(force, session)));
     }
 
-    void forceDelete(ClientConnection from, RequestFrame frame, Request.ForceDelete delete) {
-        Caller caller = from.caller();
+    void forceDelete(ClientConnection connection, RequestFrame frame, Request.ForceDelete delete) {
+        Caller caller = connection.caller();
         Supplier<String> denialMessage =
                 () ->
                         RefusalText.mayNot(
@@ -122,7 +122,7 @@ final class AdministrativeRequests {
                                 delete.names().stream()
                                         .filter(name -> !mayForceRelease(caller, name))
                                         .toList());
-        authorize(from, frame, delete.names(), denialMessage, call -> call.delete(delete));
+        authorize(connection, frame, delete.names(), denialMessage, call -> call.delete(delete));
     }
 
     /**
@@ -134,31 +134,31 @@ final class AdministrativeRequests {
      * @param denialMessage explains the denial to a caller with user credentials
      */
     private void authorize(
-            ClientConnection from,
+            ClientConnection connection,
             RequestFrame frame,
             List<LockName> affectedLocks,
             Supplier<String> denialMessage,
             Consumer<Call> handler) {
-        Caller caller = from.caller();
+        Caller caller = connection.caller();
         long callId = frame.callId();
         boolean hasRight =
                 affectedLocks.isEmpty()
                         ? permissions.allows(caller, Right.Action.ADMINISTER, "")
                         : affectedLocks.stream().allMatch(name -> mayForceRelease(caller, name));
         if (hasRight) {
-            handler.accept(new Call(from, callId, caller.name()));
+            handler.accept(new Call(connection, callId, caller.name()));
             return;
         }
         String secret = ((Request.Administrative) frame.request()).secret();
         Response.Refused refusal = administration.objectionTo(secret);
         boolean reliesOnCredentials = secret.isEmpty() && caller.hasCredentials();
         if (refusal == null) {
-            handler.accept(new Call(from, callId, Permissions.ADMIN_SECRET_USER.name()));
+            handler.accept(new Call(connection, callId, Permissions.ADMIN_SECRET_USER.name()));
         } else if ((reliesOnCredentials || !affectedLocks.isEmpty()) && !log.isLeading()) {
             // Only the leader is sure to have the current rights.
-            from.send(callId, answers.notLeader());
+            connection.send(callId, answers.notLeader());
         } else {
-            from.send(
+            connection.send(
                     callId,
                     permissions.denied(
                             caller, reliesOnCredentials ? denialMessage.get() : refusal.message()));
@@ -171,14 +171,14 @@ final class AdministrativeRequests {
 
     /** An authorized request. */
     final class Call {
-        private final ClientConnection from;
+        private final ClientConnection connection;
         private final long callId;
 
         /** The name to which the audit log and the history attribute the request. */
         private final String actor;
 
-        private Call(ClientConnection from, long callId, String actor) {
-            this.from = from;
+        private Call(ClientConnection connection, long callId, String actor) {
+            this.connection = connection;
             this.callId = callId;
             this.actor = actor;
         }
@@ -207,7 +207,7 @@ final class AdministrativeRequests {
                                 && !(done.outcome() instanceof Outcome.Refused)) {
                             audit(action);
                         }
-                        answers.answer(from, callId, /* number= */ 0, verdict);
+                        answers.answer(connection, callId, /* number= */ 0, verdict);
                     });
         }
 
@@ -249,8 +249,7 @@ final class AdministrativeRequests {
         }
 
         /**
-         * Raises the log format if all members are reachable and support the new format. The last
-         * report of an unreachable member cannot be trusted, because that member may restart with
+         * Raises the log format if all members are reachable and support the new format. The format that an unreachable member last reported cannot be trusted, because that member may restart with
          * the old release.
          */
         private void raiseFormat(int newestFormat, Response cluster) {
@@ -280,12 +279,12 @@ final class AdministrativeRequests {
             }
         }
 
-        void listUsers(Request.ListUsers list) {
-            answer(log.isLeading() ? userPage(list.after()) : answers.notLeader());
+        void listUsers(Request.ListUsers listRequest) {
+            answer(log.isLeading() ? userPage(listRequest.after()) : answers.notLeader());
         }
 
-        void listQuotas(Request.ListQuotas list) {
-            answer(log.isLeading() ? quotaPage(list.skip(), from.version()) : answers.notLeader());
+        void listQuotas(Request.ListQuotas listRequest) {
+            answer(log.isLeading() ? quotaPage(listRequest.skip(), connection.version()) : answers.notLeader());
         }
 
         void endSession(Request.EndSession end) {
@@ -334,7 +333,7 @@ final class AdministrativeRequests {
             if (failure == null) {
                 answer(new Response.Deleted(result.deleted().size()));
             } else {
-                answers.answer(from, callId, /* number= */ 0, failure);
+                answers.answer(connection, callId, /* number= */ 0, failure);
             }
         }
 
@@ -349,11 +348,11 @@ final class AdministrativeRequests {
         }
 
         private void answer(Response response) {
-            from.send(callId, response);
+            connection.send(callId, response);
         }
 
         private void audit(String action) {
-            permissions.audit().done(actor, from.caller(), action);
+            permissions.audit().done(actor, connection.caller(), action);
         }
     }
 
@@ -384,11 +383,11 @@ final class AdministrativeRequests {
                         .toList());
     }
 
-    /** Returns as many users after the given name as fit in one response. */
-    private Response.Users userPage(String after) {
+    /** Returns the users whose names follow {@code cursor}, as many as fit in one response. */
+    private Response.Users userPage(String cursor) {
         List<Response.User> users = new ArrayList<>();
         int bytes = 0;
-        for (User user : log.read(state -> state.access().after(after, MAX_USERS_PER_PAGE))) {
+        for (User user : log.read(state -> state.access().after(cursor, MAX_USERS_PER_PAGE))) {
             bytes += size(user);
             if (bytes > MAX_USER_PAGE_BYTES) {
                 break;

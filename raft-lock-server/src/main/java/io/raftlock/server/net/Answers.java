@@ -25,8 +25,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Builds and sends the responses to clients. Command outcomes are turned into responses only here.
- * For use by any thread.
+ * Builds and sends the responses to clients. For use by any thread, except where noted.
  */
 final class Answers {
     private final NodeFacts facts;
@@ -62,23 +61,23 @@ final class Answers {
      *
      * @param number the request number, or 0 if the request has none
      */
-    void answer(ClientConnection to, long callId, long number, Verdict verdict) {
+    void answer(ClientConnection connection, long callId, long number, Verdict verdict) {
         switch (verdict.kind()) {
             case DONE -> {
                 Outcome outcome = ((Verdict.Done) verdict).outcome();
-                add(to, callId, response(number, outcome));
+                add(connection, callId, response(number, outcome));
             }
-            case NOT_LEADER -> to.send(callId, notLeader());
-            case BUSY -> to.send(callId, refused(ErrorCode.BUSY));
+            case NOT_LEADER -> connection.send(callId, notLeader());
+            case BUSY -> connection.send(callId, refused(ErrorCode.BUSY));
             case UNKNOWN ->
-                    to.send(callId, new Response.Unknown(((Verdict.Unknown) verdict).why()));
+                    connection.send(callId, new Response.Unknown(((Verdict.Unknown) verdict).why()));
         }
     }
 
     /** Queues a response for the next flush. Must be called on the apply thread. */
-    void add(ClientConnection to, long callId, Response response) {
-        to.add(new ResponseFrame(callId, response));
-        flushes.add(to);
+    void add(ClientConnection connection, long callId, Response response) {
+        connection.add(new ResponseFrame(callId, response));
+        flushes.add(connection);
     }
 
     /** Builds a response from the state, and includes the member list if the client needs it. */
@@ -92,18 +91,18 @@ final class Answers {
     }
 
     /**
-     * Responds to a confirmed keep-alive, including any updates that the client may have missed.
+     * Responds to a confirmed keep-alive. The response includes the grants, ended acquires and recalls that the client may have missed.
      */
-    void keptAlive(ClientConnection to, RequestFrame frame, Request.KeepAlive request) {
-        to.send(fromState(frame, state -> keptAlive(to, state, request)));
+    void keptAlive(ClientConnection connection, RequestFrame frame, Request.KeepAlive request) {
+        connection.send(fromState(frame, state -> keptAlive(connection, state, request)));
     }
 
     private Response keptAlive(
-            ClientConnection to, LockStateMachine state, Request.KeepAlive request) {
+            ClientConnection connection, LockStateMachine state, Request.KeepAlive request) {
         List<Response.Grant> grants = new ArrayList<>();
         List<Long> endedAcquireNumbers = new ArrayList<>();
         for (long number : request.pending()) {
-            ClaimState claim = uncollectedAcquires.recordPoll(to, state, request.session(), number);
+            ClaimState claim = uncollectedAcquires.recordPoll(connection, state, request.session(), number);
             if (claim instanceof ClaimState.Holding holding) {
                 grants.add(
                         new Response.Grant(
@@ -114,14 +113,14 @@ final class Answers {
         }
         long clockMillis = clock.clusterMillis();
         List<Response.Recall> recallResponses = new ArrayList<>();
-        boolean isVersion1 = OlderVersions.isVersion1(to);
+        boolean isVersion1 = OlderVersions.isVersion1(connection);
         for (Recall recall : recalls(state, request, clockMillis)) {
             if (recall.isEnforced() && isVersion1) {
                 // The hold was released by force. A version 1 client checks endedAcquireNumbers
                 // only for waiting acquires, so it needs a separate push.
                 Response ended =
                         new Response.HoldEnded(recall.number(), recall.token(), EndReason.FORCED);
-                to.add(new ResponseFrame(ResponseFrame.PUSH, ended));
+                connection.add(new ResponseFrame(ResponseFrame.PUSH, ended));
             } else if (recall.isEnforced()) {
                 endedAcquireNumbers.add(recall.number());
             } else if (!isVersion1) {
@@ -160,22 +159,22 @@ final class Answers {
      * Pushes a session's recalls to its new connection if they do not all fit in one keep-alive
      * response.
      */
-    void repeatRecalls(ClientConnection to, SessionId session) {
+    void repeatRecalls(ClientConnection connection, SessionId session) {
         List<Recall> pendingRecalls =
                 log.read(state -> state.recalls(session, 0, Integer.MAX_VALUE)).stream()
                         .filter(recall -> !recall.isEnforced())
                         .toList();
         int pageSize = facts.limits().recallsPerKeepAlive();
-        if (pendingRecalls.size() <= pageSize || OlderVersions.isVersion1(to)) {
+        if (pendingRecalls.size() <= pageSize || OlderVersions.isVersion1(connection)) {
             return;
         }
         for (int pageStart = 0; pageStart < pendingRecalls.size(); pageStart += pageSize) {
             for (Recall recall :
                     pendingRecalls.subList(
                             pageStart, Math.min(pendingRecalls.size(), pageStart + pageSize))) {
-                to.add(new ResponseFrame(ResponseFrame.PUSH, recall(recall, "")));
+                connection.add(new ResponseFrame(ResponseFrame.PUSH, recall(recall, "")));
             }
-            to.flushNow();
+            connection.flushNow();
         }
     }
 

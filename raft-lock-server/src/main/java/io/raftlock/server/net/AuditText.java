@@ -35,6 +35,7 @@ final class AuditText {
                 && response instanceof Response.ChangeAccepted) {
             return Optional.of(change.change().toString());
         }
+        // A backup is read in parts. Only the first request, whose backup id is 0, is audited.
         if (request instanceof Request.ReadBackup read
                 && read.backup() == 0
                 && response instanceof Response.BackupPart) {

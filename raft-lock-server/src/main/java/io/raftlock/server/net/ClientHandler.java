@@ -147,7 +147,7 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
                         channel.eventLoop().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
                 return () -> timer.cancel(false);
             } catch (RejectedExecutionException stopped) {
-                // All connections have been closed.
+                // The event loop has stopped and closed its connections, so the task is not needed.
                 return () -> {};
             }
         }

@@ -25,7 +25,7 @@ final class CommonFormat {
     private final NodeClock clock;
 
     /**
-     * When this node last became the leader. The initial value lies outside the discovery period.
+     * When this node last became the leader. The initial value is far enough in the past that the discovery period has already ended.
      */
     private volatile long leaderSinceNanos;
 

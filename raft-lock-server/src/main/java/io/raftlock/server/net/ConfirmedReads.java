@@ -27,7 +27,7 @@ final class ConfirmedReads {
      * @param query computes the response, or returns null if it has arranged another way to respond
      */
     record Read(
-            ClientConnection from,
+            ClientConnection connection,
             long callId,
             Function<LockStateMachine, @Nullable Response> query) {}
 
@@ -83,8 +83,8 @@ final class ConfirmedReads {
         for (Read read : batch) {
             Response response = isConfirmed ? log.read(read.query()) : answers.notLeader();
             if (response != null) {
-                read.from().add(new ResponseFrame(read.callId(), response));
-                connectionsToFlush.add(read.from());
+                read.connection().add(new ResponseFrame(read.callId(), response));
+                connectionsToFlush.add(read.connection());
             }
         }
         connectionsToFlush.forEach(ClientConnection::flush);

@@ -84,7 +84,7 @@ final class ConnectedSessions implements LastHeard {
                                 clock.leaderNanos() - presence.lastHeardNanos()));
     }
 
-    /** Returns the connection that gets the session's pushes, or null. */
+    /** Returns the connection that gets the session's pushes (unsolicited messages), or null. */
     @Nullable ClientConnection connectionOf(SessionId session) {
         SessionPresence presence = presences.get(session);
         return presence == null ? null : presence.connection();

@@ -30,12 +30,12 @@ final class DeferredTries {
 
     /** A deferred try. Compared by identity, because a request can be retried. */
     private static final class Try {
-        private final ClientConnection from;
+        private final ClientConnection connection;
         private final List<Grant> cachedHolds;
         private final Runnable proposeAction;
 
-        Try(ClientConnection from, List<Grant> cachedHolds, Runnable proposeAction) {
-            this.from = from;
+        Try(ClientConnection connection, List<Grant> cachedHolds, Runnable proposeAction) {
+            this.connection = connection;
             this.cachedHolds = cachedHolds;
             this.proposeAction = proposeAction;
         }
@@ -62,7 +62,7 @@ final class DeferredTries {
      * @return false if too many tries are deferred, in which case the client must retry
      */
     boolean submit(
-            ClientConnection from,
+            ClientConnection connection,
             Request.Numbered request,
             List<LockName> names,
             Runnable proposeAction) {
@@ -72,7 +72,7 @@ final class DeferredTries {
                                 state ->
                                         registerIfDeferred(
                                                 new Try(
-                                                        from,
+                                                        connection,
                                                         state.cachedHolds(request, names),
                                                         proposeAction)))
                         .orElse(null);
@@ -89,7 +89,7 @@ final class DeferredTries {
                     new Response.Recall(hold.claim().number(), hold.token(), 0, ""),
                     ClientConnection::flushNow);
         }
-        from.schedule(() -> resume(attempt), MAX_WAIT_MILLIS);
+        connection.schedule(() -> resume(attempt), MAX_WAIT_MILLIS);
         return true;
     }
 
@@ -132,7 +132,7 @@ final class DeferredTries {
 
     private void resume(Try attempt) {
         if (pendingTries.remove(attempt)) {
-            attempt.from.schedule(
+            attempt.connection.schedule(
                     () -> {
                         attempt.proposeAction.run();
                         log.appendOffered();

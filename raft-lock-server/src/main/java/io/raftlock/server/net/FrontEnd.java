@@ -94,8 +94,7 @@ public final class FrontEnd {
     }
 
     /**
-     * Pushes the result of a wait. An HTTP caller may be waiting at a gateway other than the one
-     * its session last used.
+     * Pushes the result of a wait. For an HTTP acquire, the result goes to every gateway at which a caller is waiting, because the session may since have used a different gateway.
      */
     private void waitEnded(SessionId session, long number, Response push) {
         List<ClientConnection> gateways = uncollected.gatewaysOf(session, number);
@@ -138,7 +137,7 @@ public final class FrontEnd {
         router.keys().setFailedTryObserver(history::failedUnlogged);
     }
 
-    /** Writes the frames queued since the last call. */
+    /** Notifies {@link LockRequests} that the state has changed, and writes the frames queued since the last call. */
     void flush() {
         router.locks().stateChanged();
         flushes.flushAll();

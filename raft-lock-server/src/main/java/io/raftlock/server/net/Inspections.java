@@ -56,15 +56,15 @@ final class Inspections {
      * Serves a query after confirming leadership with a majority. Otherwise a deposed leader could
      * report a stale holder.
      */
-    void handle(ClientConnection from, RequestFrame frame, Function<View, Response> query) {
+    void handle(ClientConnection connection, RequestFrame frame, Function<View, Response> query) {
         log.confirmLeadership(
                 confirmed -> {
                     if (confirmed) {
                         Response response =
-                                queryAsCaller(from, frame.request(), query, refusal -> refusal);
-                        from.send(answers.fromState(frame, state -> response));
+                                queryAsCaller(connection, frame.request(), query, refusal -> refusal);
+                        connection.send(answers.fromState(frame, state -> response));
                     } else {
-                        from.send(frame.callId(), answers.notLeader());
+                        connection.send(frame.callId(), answers.notLeader());
                     }
                 });
     }
@@ -75,23 +75,23 @@ final class Inspections {
 
     /**
      * Serves a query about past holds. A follower serves such queries only to fill gaps in the
-     * leader's history. It must be in contact with the leader, so that its copy of the users'
+     * leader's history. The follower must be in contact with the leader, so that its copy of the users'
      * rights is recent.
      */
-    void history(ClientConnection from, RequestFrame frame) {
+    void history(ClientConnection connection, RequestFrame frame) {
         Request request = frame.request();
         Consumer<Boolean> serve =
                 mayAnswer -> {
                     CompletableFuture<Response> response =
                             mayAnswer
                                     ? queryAsCaller(
-                                            from,
+                                            connection,
                                             request,
                                             view -> view.history(request),
                                             CompletableFuture::completedFuture)
                                     : CompletableFuture.completedFuture(answers.notLeader());
                     CompletableFuture<Void> unused =
-                            response.thenAccept(each -> from.send(frame.callId(), each));
+                            response.thenAccept(each -> connection.send(frame.callId(), each));
                 };
         if (log.isLeading()) {
             log.confirmLeadership(serve);
@@ -105,21 +105,21 @@ final class Inspections {
 
     /** Authenticates the caller, and runs the query on the state that the caller may inspect. */
     private <T> T queryAsCaller(
-            ClientConnection from,
+            ClientConnection connection,
             Request request,
             Function<View, T> query,
             Function<Response, T> wrapRefusal) {
-        Caller caller = from.caller();
+        Caller caller = connection.caller();
         if (request instanceof Request.Inspection inspection && !inspection.secret().isEmpty()) {
             Response.Refused refusal = administration.objectionTo(inspection.secret());
             return refusal == null
-                    ? query.apply(new View(from, Permissions.ADMIN_SECRET_USER, request))
+                    ? query.apply(new View(connection, Permissions.ADMIN_SECRET_USER, request))
                     : wrapRefusal.apply(permissions.denied(caller, refusal.message()));
         }
         User user = permissions.user(caller);
         return user == null
                 ? wrapRefusal.apply(permissions.denied(caller, caller.authenticationFailure()))
-                : query.apply(new View(from, user, request));
+                : query.apply(new View(connection, user, request));
     }
 
     /** The current state as visible to one user. */
@@ -129,13 +129,13 @@ final class Inspections {
         private final long clockMillis = clock.clusterMillis();
         private final boolean showsWaitTimes;
 
-        private View(ClientConnection from, User user, Request request) {
-            caller = from.caller();
+        private View(ClientConnection connection, User user, Request request) {
+            caller = connection.caller();
             this.user = user;
             // Older CLI versions, and programs that use DescribeLock, would mistake the start of a
             // wait for the start of a hold.
             showsWaitTimes =
-                    from.version() >= WAIT_TIMES_VERSION && request instanceof Request.Inspection;
+                    connection.version() >= WAIT_TIMES_VERSION && request instanceof Request.Inspection;
         }
 
         Response user() {

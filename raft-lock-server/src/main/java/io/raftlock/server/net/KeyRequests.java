@@ -51,17 +51,18 @@ final class KeyRequests {
      * transaction would change nothing, as when it tries to acquire a held key, it is answered from
      * a linearizable read. Otherwise it goes through the log.
      */
-    void firstAttempt(ClientConnection from, long callId, Request.Transact request) {
+    void firstAttempt(ClientConnection connection, long callId, Request.Transact request) {
+        // Warn if a Redlock client is treating the nodes as independent servers.
         redlock.observe(request, clock.nanos());
         // Check the state before the leadership confirmation as well as after it, so that
         // acquiring a free key does not wait for the confirmation.
         if (log.read(state -> resultIfReadOnly(state, request) == null)
                 || !reads.submit(
                         new ConfirmedReads.Read(
-                                from,
+                                connection,
                                 callId,
-                                state -> answerOrPropose(from, callId, request, state)))) {
-            locks.handle(from, callId, request);
+                                state -> answerOrPropose(connection, callId, request, state)))) {
+            locks.handle(connection, callId, request);
         }
     }
 
@@ -70,7 +71,7 @@ final class KeyRequests {
      * and returns null.
      */
     private @Nullable Response answerOrPropose(
-            ClientConnection from, long callId, Request.Transact request, LockStateMachine state) {
+            ClientConnection connection, long callId, Request.Transact request, LockStateMachine state) {
         KeyResult result = resultIfReadOnly(state, request);
         if (result != null) {
             // Nothing changed, so none of these keys was granted.
@@ -78,9 +79,9 @@ final class KeyRequests {
             keysToAcquire.forEach(failedTryObserver);
             return new Response.Transacted(result);
         }
-        from.schedule(
+        connection.schedule(
                 () -> {
-                    locks.handle(from, callId, request);
+                    locks.handle(connection, callId, request);
                     log.appendOffered();
                 },
                 0);
@@ -92,20 +93,20 @@ final class KeyRequests {
         return state.keyReads().resultIfIdle(request, clock.clusterMillis());
     }
 
-    void readVersions(ClientConnection from, long callId, Request.ReadVersions request) {
+    void readVersions(ClientConnection connection, long callId, Request.ReadVersions request) {
         // Clients read key versions to prepare a transaction. If the log format cannot express that
         // transaction, refuse now, before the client relies on it.
         Response refusal = format.refusalIfUnsupported(Snapshot.NESTING_FORMAT);
         if (refusal != null) {
-            from.send(callId, refusal);
+            connection.send(callId, refusal);
         } else if (!reads.submit(
-                new ConfirmedReads.Read(from, callId, state -> versions(from, request, state)))) {
-            from.send(callId, Answers.refused(ErrorCode.BUSY));
+                new ConfirmedReads.Read(connection, callId, state -> versions(connection, request, state)))) {
+            connection.send(callId, Answers.refused(ErrorCode.BUSY));
         }
     }
 
     private Response versions(
-            ClientConnection from, Request.ReadVersions request, LockStateMachine state) {
+            ClientConnection connection, Request.ReadVersions request, LockStateMachine state) {
         List<LockName> names = request.names();
         boolean isSessionOpen = state.lastCommand(request.session()).isPresent();
         if (!isSessionOpen) {
@@ -113,7 +114,7 @@ final class KeyRequests {
         }
         if (!state.keyReads().mayUse(request.session(), names)) {
             String user = state.userOf(request.session());
-            return permissions.denied(from.caller(), RefusalText.mayNot(user, "acquire", names));
+            return permissions.denied(connection.caller(), RefusalText.mayNot(user, "acquire", names));
         }
         long nowMillis = clock.clusterMillis();
         return new Response.Versions(

@@ -136,7 +136,7 @@ record Listing(
     }
 
     /**
-     * Returns the cursor's position, or a negative number if this leader did not issue the cursor.
+     * Returns the cursor's position, which is 0 for an empty cursor, or a negative number if the cursor is malformed or lacks the prefix.
      */
     private static long position(String cursor, String cursorPrefix) {
         if (cursor.isEmpty()) {

@@ -92,7 +92,8 @@ final class LockRequests {
                             quotas.setTable(state.quotas().table());
                             memory.observe(state);
                             deferredTries.resumeReleased(state);
-                            // Ignore the longest TTL seen so far, which is not a setting.
+                            // The replicated limits also record the longest TTL seen so far.
+                            // That value is not a setting, so leave it out of the comparison.
                             areKeyLimitsSet =
                                     state.keyLimits()
                                             .withLongest(0)
@@ -110,20 +111,20 @@ final class LockRequests {
     }
 
     /** Handles a request from a connection that is attached to the request's session. */
-    void handle(ClientConnection from, long callId, Request.Numbered request) {
-        Command.Numbered command = withoutUnsupportedOptions(from, Command.of(request));
+    void handle(ClientConnection connection, long callId, Request.Numbered request) {
+        Command.Numbered command = withoutUnsupportedOptions(connection, Command.of(request));
         Response.Refused refusal = format.refusalIfUnsupported(command);
         if (refusal != null && refusal.code() == ErrorCode.BUSY) {
-            from.send(callId, refusal);
+            connection.send(callId, refusal);
         } else if (refusal != null) {
-            refuse(from, callId, command, refusal);
+            refuse(connection, callId, command, refusal);
         } else if (command.request() instanceof Request.Acquire acquire) {
-            acquire(from, callId, command, acquire);
+            acquire(connection, callId, command, acquire);
         } else if (command.request() instanceof Request.Transact transact) {
             List<LockName> keysToAcquire = transact.transaction().taken();
-            transact(from, callId, command, keysToAcquire);
+            transact(connection, callId, command, keysToAcquire);
         } else {
-            memory.offer(command, verdict -> answer(from, callId, command, verdict));
+            memory.offer(command, verdict -> answer(connection, callId, command, verdict));
         }
     }
 
@@ -132,30 +133,29 @@ final class LockRequests {
      * request could take effect after all members have been upgraded.
      */
     private void refuse(
-            ClientConnection from, long callId, Command.Numbered command, Response refusal) {
+            ClientConnection connection, long callId, Command.Numbered command, Response refusal) {
         log.offer(
                 Refusals.inPlaceOf(command.request()),
                 verdict -> {
                     if (Refusals.isRefusal(command, verdict)) {
-                        answers.add(from, callId, refusal);
+                        answers.add(connection, callId, refusal);
                     } else {
-                        answer(from, callId, command, verdict);
+                        answer(connection, callId, command, verdict);
                     }
                 });
     }
 
     /**
-     * Removes the optional features ("terms") of an acquire that a member or the client is too old
-     * to support.
+     * Removes from an acquire any options ("terms") that a member or the client is too old to support.
      */
     private Command.Numbered withoutUnsupportedOptions(
-            ClientConnection from, Command.Numbered command) {
+            ClientConnection connection, Command.Numbered command) {
         if (!(command.request() instanceof Request.Acquire request)) {
             return command;
         }
         LockRequest lock = request.lock();
         if (lock.terms().hasCaching()
-                && (OlderVersions.isVersion1(from) || !format.supports(Snapshot.RECALLS_FORMAT))) {
+                && (OlderVersions.isVersion1(connection) || !format.supports(Snapshot.RECALLS_FORMAT))) {
             lock = lock.withCaching(false, List.of());
         }
         if (lock.terms().isUntimed() && !format.supports(Snapshot.KINDS_FORMAT)) {
@@ -178,15 +178,15 @@ final class LockRequests {
     }
 
     private void acquire(
-            ClientConnection from, long callId, Command.Numbered command, Request.Acquire acquire) {
+            ClientConnection connection, long callId, Command.Numbered command, Request.Acquire acquire) {
         boolean isOverHttp = HttpNumbers.isAcquire(acquire.number(), acquire.lock());
         if (isOverHttp) {
             Optional<Response> retryResponse =
                     log.read(
                             state ->
-                                    uncollectedAcquires.answerRetry(from, state, acquire, answers));
+                                    uncollectedAcquires.answerRetry(connection, state, acquire, answers));
             if (retryResponse.isPresent()) {
-                from.send(callId, retryResponse.get());
+                connection.send(callId, retryResponse.get());
                 return;
             }
         }
@@ -195,21 +195,21 @@ final class LockRequests {
         // therefore deferred like a non-blocking one, even if it is willing to queue.
         boolean isTry = !(acquire.queue() && acquire.lock().mode().equals(LockMode.MUTEX));
         proposeWithinQuota(
-                from,
+                connection,
                 callId,
                 command,
                 isTry ? acquire.lock().names() : List.of(),
                 outcome -> {
                     times.recordOutcome(acquire, outcome, arrivalNanos);
                     if (isOverHttp) {
-                        uncollectedAcquires.applied(from, acquire);
+                        uncollectedAcquires.applied(connection, acquire);
                     }
                 });
     }
 
     /** Proposes a transaction, treating it as a non-blocking acquire if it may acquire a lock. */
     private void transact(
-            ClientConnection from,
+            ClientConnection connection,
             long callId,
             Command.Numbered command,
             List<LockName> keysToAcquire) {
@@ -219,11 +219,11 @@ final class LockRequests {
             // respond with BUSY so that the client retries.
             int currentFormat = log.read(LockStateMachine::format);
             log.offer(new Command.SetKeyLimits(keyLimits.inFormat(currentFormat)), verdict -> {});
-            from.send(callId, Answers.refused(ErrorCode.BUSY));
+            connection.send(callId, Answers.refused(ErrorCode.BUSY));
         } else if (keysToAcquire.isEmpty()) {
-            memory.offer(command, verdict -> answer(from, callId, command, verdict));
+            memory.offer(command, verdict -> answer(connection, callId, command, verdict));
         } else {
-            proposeWithinQuota(from, callId, command, keysToAcquire, outcome -> {});
+            proposeWithinQuota(connection, callId, command, keysToAcquire, outcome -> {});
         }
     }
 
@@ -235,15 +235,15 @@ final class LockRequests {
      * @param onApplied called before the response is sent
      */
     private void proposeWithinQuota(
-            ClientConnection from,
+            ClientConnection connection,
             long callId,
             Command.Numbered command,
             List<LockName> triedLocks,
             Consumer<Outcome> onApplied) {
-        ClientQuotas.Client client = quotas.clientOf(from);
+        ClientQuotas.Client client = quotas.clientOf(connection);
         String quotaError = quotas.beginRequest(client);
         if (quotaError != null) {
-            from.send(callId, new Response.Refused(ErrorCode.BUSY, quotaError));
+            connection.send(callId, new Response.Refused(ErrorCode.BUSY, quotaError));
             return;
         }
         Consumer<Verdict> answer =
@@ -252,28 +252,28 @@ final class LockRequests {
                     if (verdict instanceof Verdict.Done done) {
                         onApplied.accept(done.outcome());
                     }
-                    answer(from, callId, command, verdict);
+                    answer(connection, callId, command, verdict);
                 };
         if (!mayHaveCachedLocks || triedLocks.isEmpty()) {
             memory.offer(command, answer);
         } else if (!deferredTries.submit(
-                from, command.request(), triedLocks, () -> memory.offer(command, answer))) {
+                connection, command.request(), triedLocks, () -> memory.offer(command, answer))) {
             answer.accept(new Verdict.Busy());
         }
     }
 
     private void answer(
-            ClientConnection to, long callId, Command.Numbered command, Verdict verdict) {
+            ClientConnection connection, long callId, Command.Numbered command, Verdict verdict) {
         Outcome outcome = verdict instanceof Verdict.Done done ? done.outcome() : null;
         if (outcome instanceof Outcome.Cancelled
                 && command.request() instanceof Request.CancelAcquire cancel) {
             cancelled(cancel);
         }
         if (Refusals.isRefusal(command, verdict)) {
-            answers.add(to, callId, Refusals.reasonFor(command));
+            answers.add(connection, callId, Refusals.reasonFor(command));
         } else if (outcome instanceof Outcome.Refused refused
                 && refused.code() == ErrorCode.DENIED) {
-            to.send(callId, permissions.denied(to.caller(), command));
+            connection.send(callId, permissions.denied(connection.caller(), command));
         } else if (outcome instanceof Outcome.Granted granted && needsSpareTokens(command)) {
             SpareTokens spareTokens =
                     spareTokens(
@@ -282,7 +282,7 @@ final class LockRequests {
                                             .filter(hold -> hold.token() == granted.token())
                                             .map(state::spareTokens));
             answers.add(
-                    to,
+                    connection,
                     callId,
                     answers.granted(
                             command.request().number(),
@@ -290,7 +290,7 @@ final class LockRequests {
                             granted.deadlineMillis(),
                             spareTokens));
         } else {
-            answers.answer(to, callId, command.request().number(), verdict);
+            answers.answer(connection, callId, command.request().number(), verdict);
         }
     }
 

@@ -20,8 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Enforces the memory limit of the replicated state by refusing commands that would grow a full
- * state. The leader decides before proposing, so the limit is not part of the replicated state. For
+ * Enforces the memory limit of the replicated state by refusing commands that would grow the state once it has reached the limit. The leader decides before proposing, so the limit is not part of the replicated state. For
  * use by any thread.
  */
 final class MemoryGuard {
@@ -63,8 +62,7 @@ final class MemoryGuard {
 
     /**
      * Passes the command to {@link ReplicatedLog#offer} if there is room for it. Otherwise the
-     * callback may run immediately, on the calling thread. A command with a request number is
-     * refused through the log, as {@link Refusals} explains.
+     * callback may run immediately, on the calling thread. If a command with a request number is refused, the refusal is recorded in the log, so that a delayed attempt cannot take effect; see {@link Refusals}.
      */
     void offer(Command command, Consumer<Verdict> callback) {
         long bytes = maxBytesAdded(command);
