@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
  * Loads RocksDB's native library without leaving a copy on disk. RocksDB's own loader leaks 15 MiB
  * in the temporary directory whenever a process is killed.
  *
- * <p>Windows does not delete a library that is loaded. There the copy stays until the next process
- * loads the library.
+ * <p>Windows does not allow a loaded library to be deleted, so on Windows the copy remains until a
+ * later process loads the library and deletes the leftover copies.
  */
 final class RocksLibrary {
     private static final Logger LOG = LoggerFactory.getLogger(RocksLibrary.class);
@@ -81,7 +81,7 @@ final class RocksLibrary {
                 Matcher name = COPY_NAME_PATTERN.matcher(String.valueOf(copy.getFileName()));
                 if (name.matches()
                         && Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS)
-                        && !isOtherProcess(Long.parseLong(name.group(1)))) {
+                        && !isOtherLiveProcess(Long.parseLong(name.group(1)))) {
                     tryDelete(copy);
                 }
             }
@@ -95,7 +95,7 @@ final class RocksLibrary {
      * over from a dead process with the same id. Trying to delete it is safe, because Windows
      * refuses to delete the copy that is loaded.
      */
-    private static boolean isOtherProcess(long pid) {
+    private static boolean isOtherLiveProcess(long pid) {
         return pid != ProcessHandle.current().pid() && ProcessHandle.of(pid).isPresent();
     }
 

@@ -24,10 +24,10 @@ public final class SnapshotAddress {
      * Returns the real address, by restoring the colons in an escaped address that the engine has
      * parsed.
      */
-    public static Endpoint real(Endpoint parsed) {
-        String host = parsed.getIp();
+    public static Endpoint real(Endpoint escapedAddress) {
+        String host = escapedAddress.getIp();
         return host.startsWith("[") && host.indexOf('_') > 0
-                ? new Endpoint(host.replace('_', ':'), parsed.getPort())
-                : parsed;
+                ? new Endpoint(host.replace('_', ':'), escapedAddress.getPort())
+                : escapedAddress;
     }
 }

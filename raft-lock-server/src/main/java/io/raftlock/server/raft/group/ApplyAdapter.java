@@ -39,8 +39,8 @@ import java.util.function.Consumer;
  * and passes on changes of leadership. All methods run on the apply thread, the only writer of the
  * state, and must not block.
  *
- * <p>The apply thread is whichever thread handles committed entries at the moment, one at a time:
- * see {@link io.raftlock.queue}.
+ * <p>The apply thread is not a fixed thread, but whichever thread is currently handling committed
+ * entries. Only one thread does so at a time; see {@link io.raftlock.queue}.
  */
 final class ApplyAdapter extends StateMachineAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ApplyAdapter.class);
@@ -124,7 +124,8 @@ final class ApplyAdapter extends StateMachineAdapter {
                 appliedTerm = entries.getTerm();
                 listeners.notifyListeners(listener -> listener.termBegan(appliedTerm));
             }
-            // An entry that this node proposed is still attached, and needs no decoding.
+            // If this node proposed the entry, its completion callback still holds the Entry
+            // object, so the bytes need no decoding.
             if (entries.done() instanceof PendingEntry pending) {
                 metrics.commits().record(System.nanoTime() - pending.proposedNanos());
                 Applied applied = state.apply(index, pending.entry());
@@ -240,8 +241,8 @@ final class ApplyAdapter extends StateMachineAdapter {
     public boolean onSnapshotLoad(SnapshotReader reader) {
         Path file = Path.of(reader.getPath(), SnapshotFile.NAME);
         try {
-            // Drop the old state first, so that the heap need not hold two. The node stops anyway
-            // if the new one cannot be read.
+            // Drop the old state first, so that the heap need not hold both states. The node stops
+            // anyway if the snapshot cannot be read.
             state.replace(Snapshot.EMPTY);
             Snapshot snapshot = SnapshotFile.read(file, newestFormat);
             // If the engine continued from an earlier position, entries of the snapshot would be

@@ -17,7 +17,8 @@ import java.util.function.BooleanSupplier;
  * Watches the disk that holds the log, and transfers leadership while the disk is nearly full. It
  * has a dedicated thread, since checks and transfers can block.
  *
- * <p>A node that cannot write its log stops, so it gives up leadership while some space remains.
+ * <p>A node stops when it cannot write its log. A leader therefore gives up leadership early, while
+ * some space remains.
  *
  * <p>The other nodes' disks may be just as full. Transfers therefore back off, so that leadership
  * does not keep circulating.
@@ -137,7 +138,7 @@ final class DiskWatch implements AutoCloseable {
 
     private void checkSpace(long freeBytes) {
         boolean wasLow = lastReading.isLow();
-        // To avoid flapping, space stays low until it is 25% above the threshold.
+        // To avoid flapping, space counts as low until it is 25% above the threshold.
         boolean isLow = freeBytes < (wasLow ? lowBytes + lowBytes / 4 : lowBytes);
         lastReading = new DiskSpace(freeBytes, isLow);
         if (isLow && !wasLow) {

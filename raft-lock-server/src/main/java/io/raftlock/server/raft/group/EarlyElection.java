@@ -12,10 +12,11 @@ import org.slf4j.LoggerFactory;
  * Replaces a leader whose process has ended, without waiting for the election timeout. Owned by the
  * thread of its scheduler.
  *
- * <p>The surviving nodes notice the crash at nearly the same moment. They all grant pre-votes at
- * once, but take turns to request them, in the order of their addresses, which avoids most split
- * votes. A request can come before the others have noticed, so it is repeated at growing intervals.
- * After an election timeout the engine's own timers take over.
+ * <p>The surviving nodes notice the crash at nearly the same moment. Each is willing to grant
+ * pre-votes immediately, but they take turns requesting pre-votes, in the order of their addresses,
+ * which avoids most split votes. A request can arrive before the other nodes have noticed the
+ * crash, so it is repeated at growing intervals. After an election timeout the engine's own timers
+ * take over.
  */
 final class EarlyElection {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
@@ -28,19 +29,23 @@ final class EarlyElection {
     private static final long FIRST_RETRY_MILLIS = 20;
 
     /**
-     * A vote without a winner after this long counts as split. The timeout doubles with each vote,
-     * to allow for slow disks.
+     * An election without a winner after this long counts as a split vote. The timeout doubles with
+     * each election, to allow for slow disks.
      */
     static final long VOTE_TIMEOUT_MILLIS = 300;
 
     /**
      * The number of {@link #onSuspectedCrash} calls in one term after which the leader is assumed
      * to be alive behind a firewall. A limit of one would be too low: a crashed leader's last
-     * request may be read after the first report, which restarts the election timeout.
+     * request may be read after the first report. That request restarts the election timeout, so
+     * another report is needed.
      */
     static final int MAX_CRASH_REPORTS = 3;
 
-    /** How long further crash reports in the same term are ignored. */
+    /**
+     * How long crash reports beyond {@link #MAX_CRASH_REPORTS} in one term are ignored, measured
+     * from the start of the latest campaign.
+     */
     static final long HOLD_OFF_MILLIS = 10_000;
 
     private final PeerId self;
@@ -50,7 +55,7 @@ final class EarlyElection {
     private @Nullable Campaign latestCampaign;
     private int crashReports;
 
-    /** A thread and its clock. */
+    /** Runs delayed tasks on a single thread, and provides a monotonic clock. */
     interface Scheduler {
         long nowMillis();
 
@@ -70,22 +75,22 @@ final class EarlyElection {
     }
 
     /** Called when a current or former leader appears to have crashed. */
-    void onSuspectedCrash(PeerId node) {
+    void onSuspectedCrash(PeerId suspectedLeader) {
         long term = engine.term();
         boolean isRepeated =
                 latestCampaign != null
                         && latestCampaign.firstTerm == term
                         && scheduler.nowMillis() - latestCampaign.startMillis < HOLD_OFF_MILLIS;
         crashReports = isRepeated ? crashReports + 1 : 1;
-        if (crashReports > MAX_CRASH_REPORTS || !engine.expireLeader(node)) {
+        if (crashReports > MAX_CRASH_REPORTS || !engine.expireLeader(suspectedLeader)) {
             return;
         }
         LOG.info(
                 "The leader at {} has closed its connections and refuses new ones",
-                node.getEndpoint());
+                suspectedLeader.getEndpoint());
         int rank =
                 engine.voters().stream()
-                        .filter(voter -> !voter.equals(node))
+                        .filter(voter -> !voter.equals(suspectedLeader))
                         .map(PeerId::toString)
                         .sorted()
                         .toList()
@@ -104,7 +109,7 @@ final class EarlyElection {
         private long term;
         private long retryMillis = FIRST_RETRY_MILLIS;
         private long voteTimeoutMillis = VOTE_TIMEOUT_MILLIS;
-        private boolean isVoting;
+        private boolean isElectionInProgress;
 
         Campaign(long term, long staggerMillis) {
             this.firstTerm = term;
@@ -119,9 +124,9 @@ final class EarlyElection {
             }
             long currentTerm = engine.term();
             if (currentTerm != term) {
-                // A vote is under way, which another pre-vote would disturb.
+                // An election is under way, which another pre-vote would disturb.
                 term = currentTerm;
-                isVoting = true;
+                isElectionInProgress = true;
                 scheduler.schedule(this, voteTimeoutMillis + staggerMillis);
                 voteTimeoutMillis *= 2;
                 return;
@@ -129,15 +134,15 @@ final class EarlyElection {
             if (!engine.hasLeader()) {
                 runForElection();
             }
-            // Keep checking even if there is a leader: a slow survivor may still depose it without
-            // winning.
+            // Keep checking even if there is a leader: a slow survivor may still start a higher
+            // term, which deposes that leader, and then fail to win the election.
             scheduler.schedule(this, retryMillis);
             retryMillis += retryMillis / 2;
         }
 
         private void runForElection() {
-            if (isVoting) {
-                isVoting = false;
+            if (isElectionInProgress) {
+                isElectionInProgress = false;
                 engine.abandonVote();
             } else {
                 engine.requestPreVotes();

@@ -43,8 +43,9 @@ final class EntryPacing {
     static final long MAX_LINGER_NANOS = 5_000_000;
 
     /**
-     * The linger time per expected caller. A large group needs longer to send its next commands, so
-     * it gets up to twice the usual linger time.
+     * The linger time per expected caller. The more callers there are, the longer they need to send
+     * their next commands, so the linger time grows with their number, up to twice the last entry's
+     * time in flight.
      */
     private static final long LINGER_NANOS_PER_CALLER = 40_000;
 
@@ -55,7 +56,7 @@ final class EntryPacing {
      * The maximum increase of {@link #commitNanos} per sample, so that one stall barely affects the
      * estimate.
      */
-    private static final long MAX_RISE_NANOS = 50_000;
+    private static final long MAX_ESTIMATE_INCREASE_NANOS = 50_000;
 
     private final int maxInFlight;
 
@@ -69,7 +70,7 @@ final class EntryPacing {
     private long settledNanos;
     private long lingerNanos = MIN_LINGER_NANOS;
 
-    /** Creates a pacing that allows up to {@code maxInFlight} entries in flight. */
+    /** Creates an instance that allows up to {@code maxInFlight} entries in flight. */
     EntryPacing(int maxInFlight) {
         this.maxInFlight = maxInFlight;
     }
@@ -82,7 +83,7 @@ final class EntryPacing {
 
     /** Records how long an entry was in flight. */
     void commitTook(long nanos) {
-        commitNanos = Math.min(nanos, commitNanos + MAX_RISE_NANOS);
+        commitNanos = Math.min(nanos, commitNanos + MAX_ESTIMATE_INCREASE_NANOS);
     }
 
     /**

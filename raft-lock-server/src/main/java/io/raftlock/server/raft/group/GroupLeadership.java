@@ -43,7 +43,7 @@ final class GroupLeadership {
     private final Proposer proposer;
     private final Supplier<@Nullable Node> node;
     private final Executor callbacks;
-    private final LeadershipTransfer transfer;
+    private final LeadershipTransfer leadershipTransfer;
     private final Function<Endpoint, String> memberIdAt;
     private final GroupMetrics metrics;
     private final AtomicBoolean isTransferRequested = new AtomicBoolean();
@@ -66,7 +66,7 @@ final class GroupLeadership {
         this.proposer = proposer;
         this.node = node;
         this.callbacks = callbacks;
-        this.transfer = new LeadershipTransfer(this::isLedByAnother);
+        this.leadershipTransfer = new LeadershipTransfer(this::isLedByAnother);
         this.memberIdAt = memberIdAt;
         PeerWatch watch = new PeerWatch(this::peerReachability, callbacks);
         metrics =
@@ -114,7 +114,8 @@ final class GroupLeadership {
 
     /** Returns this node's current role and term, and the leader that it knows of. */
     Leadership current() {
-        // Read in this order: a node publishes itself as the leader before it accepts proposals.
+        // Read the hint last. A new leader sets the hint before it accepts proposals, so if
+        // isLeader is true, the hint cannot predate the election.
         boolean isLeader = isLeading();
         LeaderHint.Hint leaderHint = hint.current();
         return new Leadership(role(isLeader), leaderHint.term(), isLeader, leaderHint.leaderId());
@@ -165,7 +166,8 @@ final class GroupLeadership {
         try {
             engine.readIndex(new byte[0], closure);
         } catch (IllegalStateException | RejectedExecutionException refused) {
-            // While it shuts down, the engine throws and runs the closure as well.
+            // An engine that is shutting down throws, but also runs the closure, so onResult is
+            // still called.
             LOG.debug("Leadership could not be confirmed", refused);
         }
     }
@@ -176,7 +178,7 @@ final class GroupLeadership {
      */
     boolean transfer(BooleanSupplier deadlinePassed) {
         Node engine = node.get();
-        return engine == null || transfer.transfer(engine, deadlinePassed);
+        return engine == null || leadershipTransfer.transfer(engine, deadlinePassed);
     }
 
     /** See {@link RaftGroup#transferLeadership(String, Consumer)}. */
@@ -212,7 +214,7 @@ final class GroupLeadership {
         if (voters(engine).size() == 1) {
             return Optional.of(nodeId + " is the only voter: add a member that can take over");
         }
-        return transfer.transfer(engine, Polling.deadlineIn(LeadershipTransfer.TIMEOUT))
+        return leadershipTransfer.transfer(engine, Polling.deadlineIn(LeadershipTransfer.TIMEOUT))
                 ? Optional.empty()
                 : Optional.of(
                         "no other member took over in time: check their status, and try again");
@@ -231,7 +233,7 @@ final class GroupLeadership {
                     memberId + " does not answer the leader: start it, or choose another member");
         }
         boolean isTransferred =
-                transfer.transferTo(
+                leadershipTransfer.transferTo(
                         successor, engine, Polling.deadlineIn(LeadershipTransfer.TIMEOUT));
         return isTransferred && hint.current().leaderId().equals(memberId)
                 ? Optional.empty()
@@ -242,6 +244,6 @@ final class GroupLeadership {
     /** Like {@link #transfer}, for a node that is about to stop. */
     boolean transferBeforeStop(BooleanSupplier deadlinePassed) {
         Node engine = node.get();
-        return engine == null || transfer.transferBeforeStop(engine, deadlinePassed);
+        return engine == null || leadershipTransfer.transferBeforeStop(engine, deadlinePassed);
     }
 }

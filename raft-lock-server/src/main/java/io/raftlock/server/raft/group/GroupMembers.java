@@ -45,17 +45,17 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private volatile @Nullable GraceKeeper graceKeeper;
 
     /**
-     * Whether the node has finished joining. A node must stop when it learns that a restored
-     * cluster has superseded its own: before it has joined, startup fails; afterwards, the fatal
-     * handler is called.
+     * Whether the node has finished joining. A node must stop when it learns that its cluster has
+     * been superseded by a restored one. If the node has not joined yet, startup fails; otherwise,
+     * the fatal handler is called.
      */
     private volatile boolean hasJoined;
 
     /**
      * Creates an instance with no members.
      *
-     * @param fatalHandler called when this node was removed from its cluster, and while the node
-     *     waits for other members
+     * @param fatalHandler stops the node if it is removed from its cluster or its cluster is
+     *     superseded; also notified while the node waits for other members
      */
     GroupMembers(GroupSettings settings, FatalHandler fatalHandler) {
         this.settings = settings;

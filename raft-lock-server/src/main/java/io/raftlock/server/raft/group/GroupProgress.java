@@ -45,9 +45,9 @@ final class GroupProgress implements AutoCloseable {
     private final ReplicatedState state;
     private final Supplier<Response.ClusterView> view;
     private final Supplier<DiskSpace> disk;
-    private final ScheduledExecutorService thread = Engine.progress();
+    private final ScheduledExecutorService executor = Engine.progress();
 
-    // Set before the start.
+    // Set before start() is called.
     private List<Executor> servingThreads = List.of();
     private long stateLimitBytes = Long.MAX_VALUE;
 
@@ -93,7 +93,7 @@ final class GroupProgress implements AutoCloseable {
                     }
                 };
         Future<?> unused =
-                thread.scheduleWithFixedDelay(
+                executor.scheduleWithFixedDelay(
                         check, 0, ProgressWatch.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -132,7 +132,7 @@ final class GroupProgress implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdown();
+        executor.shutdown();
     }
 
     private final class RunningNode implements WatchedNode {
@@ -208,7 +208,7 @@ final class GroupProgress implements AutoCloseable {
         public void transferTo(String voter) {
             leadership.requestTransfer(
                     voter,
-                    failure -> failure.ifPresent(why -> LOG.debug("The transfer failed: {}", why)));
+                    failure -> failure.ifPresent(reason -> LOG.debug("The transfer failed: {}", reason)));
         }
 
         @Override

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
 
-    private final ScheduledExecutorService thread = Engine.elections();
+    private final ScheduledExecutorService executor = Engine.elections();
     private final CrashDetector detector;
 
     /** Starts watching. Must be called before the server handles requests. */
@@ -71,7 +71,7 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     @Override
     public void schedule(Runnable task, long delayMillis) {
         try {
-            Future<?> unused = thread.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
+            Future<?> unused = executor.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException stopped) {
             LOG.debug("No early election, as this node is stopping");
         }
@@ -88,6 +88,6 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     @Override
     public void close() {
         detector.close();
-        thread.shutdown();
+        executor.shutdown();
     }
 }

@@ -23,6 +23,7 @@ final class LeadershipTransfer {
     /** The transfer timeout for a node that is not shutting down. */
     static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    /** How long this node waits to hear from the new leader after stepping down. */
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(1);
 
     /**
@@ -61,10 +62,11 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Returns the transfer targets in order of joining ({@link PeerId#getIdx}), since a recently
-     * added member is still warming up. If all joined together, the list starts with {@link
-     * PeerId#ANY_PEER}, for which the engine picks the member with the longest log. That member may
-     * be down, so the live members follow as fallbacks.
+     * Returns the transfer targets in the order in which they joined the cluster ({@link
+     * PeerId#getIdx}). The newest member comes last because it may still be warming up. If all
+     * joined together, the list starts with {@link PeerId#ANY_PEER}, for which the engine picks the
+     * member with the longest log. That member may be down, so the live members follow as
+     * fallbacks.
      */
     private static List<PeerId> candidates(Node node) {
         PeerId self = node.getNodeId().getPeerId();
@@ -112,8 +114,8 @@ final class LeadershipTransfer {
      * timeout.
      */
     private static boolean isAlive(Node node, PeerId candidate) {
-        List<PeerId> alive = aliveVoters(node);
-        return candidate.equals(PeerId.ANY_PEER) ? alive.size() > 1 : alive.contains(candidate);
+        List<PeerId> alivePeers = aliveVoters(node);
+        return candidate.equals(PeerId.ANY_PEER) ? alivePeers.size() > 1 : alivePeers.contains(candidate);
     }
 
     /** Returns the voters that have responded recently, this node included. */
@@ -125,7 +127,10 @@ final class LeadershipTransfer {
         }
     }
 
-    /** Returns true once another member leads, which need not be the candidate. */
+    /**
+     * Asks the engine to transfer leadership to the candidate, and waits for the result. Returns
+     * true if any other member has become the leader, even if that member is not the candidate.
+     */
     boolean transferTo(PeerId candidate, Node node, BooleanSupplier deadlinePassed) {
         Status status = node.transferLeadershipTo(candidate);
         if (!status.isOk()) {

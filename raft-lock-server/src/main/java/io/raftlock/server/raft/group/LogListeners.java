@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The listeners and the observers of the log. If one of them fails, the node stops: clients or
+ * Dispatches log events to the {@link LogListener}s, and the bytes of each applied entry to the
+ * {@link EntryObserver}s. If one of them fails, the node stops. If the node continued, clients or
  * timers could wait forever for a missed event, and an audit would have a gap. Used by the apply
  * thread.
  */

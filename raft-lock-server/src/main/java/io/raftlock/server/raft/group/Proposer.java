@@ -36,8 +36,8 @@ import java.util.function.Predicate;
  * flight is limited, so commands accumulate while the log is busy, and are appended singly while it
  * is idle.
  *
- * <p>The number of outstanding commands is limited here, below the limits of the engine, which
- * spends a thread on each refusal.
+ * <p>This class limits the number of outstanding commands so that the engine's own limits are not
+ * reached, because the engine uses a thread for each entry that it refuses.
  */
 final class Proposer {
     private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
@@ -69,11 +69,11 @@ final class Proposer {
     private volatile long lastCommitNanos;
 
     private final AtomicInteger outstanding = new AtomicInteger();
-    private final Set<PendingEntry> inFlight = ConcurrentHashMap.newKeySet();
+    private final Set<PendingEntry> pendingEntries = ConcurrentHashMap.newKeySet();
 
     /**
-     * Calls of {@link #appendOffered} that no thread has served yet. The thread that raises this
-     * count to 1 appends on behalf of all callers.
+     * The number of calls to {@link #appendOffered} that no thread has served yet. The thread that
+     * raises this count to 1 appends on behalf of all callers.
      */
     private final AtomicInteger pendingAppendCalls = new AtomicInteger();
 
@@ -99,7 +99,9 @@ final class Proposer {
     /** A proposal taken from the queue that did not fit the last batch, and starts the next. */
     private @Nullable Proposal carryOver;
 
+    /** The term in which {@link #lastStampMillis} was assigned. */
     private long stampTerm;
+
     private long lastStampMillis;
 
     /**
@@ -228,7 +230,7 @@ final class Proposer {
     }
 
     private void settleAsUnknown(long beforeTerm, String reason) {
-        for (PendingEntry pending : inFlight) {
+        for (PendingEntry pending : pendingEntries) {
             if (pending.term() < beforeTerm) {
                 pending.settle(new Verdict.Unknown(reason));
             }
@@ -285,12 +287,12 @@ final class Proposer {
         if (!isStarted || hasStoppedAppending || count == 0) {
             return false;
         }
-        int inFlight = entriesInFlight.get();
+        int inFlightCount = entriesInFlight.get();
         long now = System.nanoTime();
-        if (pacing.isDue(count, inFlight, now, this::hasUrgentCommand)) {
+        if (pacing.isDue(count, inFlightCount, now, this::hasUrgentCommand)) {
             return true;
         }
-        pacing.deadlineNanos(count, inFlight).ifPresent(alarm::set);
+        pacing.deadlineNanos(count, inFlightCount).ifPresent(alarm::set);
         return false;
     }
 
@@ -335,7 +337,7 @@ final class Proposer {
                 new Entry(nextTimestamp(term), batch.stream().map(Proposal::command).toList());
         PendingEntry pending =
                 new PendingEntry(term, entry, batch, refusalExecutor, this::onSettled);
-        inFlight.add(pending);
+        pendingEntries.add(pending);
         pacing.appended(pending.proposedNanos());
         entriesInFlight.incrementAndGet();
         try {
@@ -370,7 +372,7 @@ final class Proposer {
     }
 
     private void onSettled(PendingEntry pending) {
-        inFlight.remove(pending);
+        pendingEntries.remove(pending);
         outstanding.addAndGet(-pending.size());
         lastCommitNanos = System.nanoTime() - pending.proposedNanos();
         settledCommands.addAndGet(pending.size());

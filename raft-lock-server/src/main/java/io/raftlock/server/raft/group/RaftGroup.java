@@ -58,15 +58,18 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * This node's membership in the Raft group. It is started once and stopped once; before and after,
- * it behaves like a node that does not lead. Thread-safe.
+ * Runs this node as a member of the Raft group. An instance is started once and stopped once. While
+ * it is not running, it behaves like a node that does not lead. Thread-safe.
  */
 public final class RaftGroup implements ReplicatedLog {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);
 
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Short, since an engine that failed to start seldom shuts down properly. */
+    /**
+     * The shutdown timeout after a failed start. It is short, since an engine that failed to start
+     * seldom shuts down properly.
+     */
     private static final Duration FAILED_START_TIMEOUT = Duration.ofMillis(500);
 
     private final GroupSettings settings;
@@ -192,7 +195,8 @@ public final class RaftGroup implements ReplicatedLog {
                     new GraceKeeper(joining.registry(), this, tokenFloor, callbacks));
             // Ask the peers whether a restored cluster has replaced this one.
             joining.lookForSuccessor();
-            // Bind the port first: if it is in use, nothing has been written yet.
+            // Bind the port before joining, so that nothing has been written if the port turns out
+            // to be in use.
             NettyRpcServer rpcServer = RaftPort.open(settings, transport, rpcExecutor);
             server = rpcServer;
             DataDirectory directory = members.join(joining, rpcServer, () -> isStopped);
@@ -358,8 +362,8 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     /**
-     * Appends arbitrary bytes as an entry, for tests that need an entry that no release would
-     * write.
+     * Appends arbitrary bytes as an entry, for tests that need an entry that no version of the
+     * server would write.
      */
     void appendRaw(byte[] bytes) {
         runningNode().apply(new Task(ByteBuffer.wrap(bytes), null));

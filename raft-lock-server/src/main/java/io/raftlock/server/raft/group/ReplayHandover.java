@@ -26,23 +26,24 @@ final class ReplayHandover {
      * The minimum interval between handovers. If the others are behind too, leadership returns to
      * this node and stays.
      */
-    private static final long HOLD_OFF_MILLIS = 60_000;
+    private static final long MIN_HANDOVER_INTERVAL_MILLIS = 60_000;
 
     private final EngineElections engine;
     private final EarlyElection.Scheduler scheduler;
     private boolean hasFollowedLeader;
     private long checkedTerm;
-    private long holdOffUntilMillis;
+    private long earliestHandoverMillis;
 
     ReplayHandover(EngineElections engine, EarlyElection.Scheduler scheduler) {
         this.engine = engine;
         this.scheduler = scheduler;
-        holdOffUntilMillis = scheduler.nowMillis();
+        earliestHandoverMillis = scheduler.nowMillis();
     }
 
     /**
-     * Called when this node follows a leader. There is no handover before the first call: all nodes
-     * may have started together, and be equally far behind.
+     * Called when this node follows a leader. A node that has not followed a leader since it
+     * started does not hand over leadership, because all nodes may have started together and be
+     * equally far behind.
      */
     void onFollowingLeader() {
         hasFollowedLeader = true;
@@ -53,7 +54,7 @@ final class ReplayHandover {
         long term = engine.term();
         if (hasFollowedLeader
                 && term != checkedTerm
-                && scheduler.nowMillis() >= holdOffUntilMillis) {
+                && scheduler.nowMillis() >= earliestHandoverMillis) {
             checkedTerm = term;
             scheduler.schedule(() -> check(term, 1), CHECK_MILLIS);
         }
@@ -65,7 +66,7 @@ final class ReplayHandover {
             return;
         }
         if (engine.resignIfReplicated(term)) {
-            holdOffUntilMillis = scheduler.nowMillis() + HOLD_OFF_MILLIS;
+            earliestHandoverMillis = scheduler.nowMillis() + MIN_HANDOVER_INTERVAL_MILLIS;
             LOG.info(
                     "This node hands leadership over, as it has {} entries left to apply", backlog);
         } else if (attempt < MAX_CHECKS) {

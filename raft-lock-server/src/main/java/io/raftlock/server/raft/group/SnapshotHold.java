@@ -3,24 +3,24 @@ package io.raftlock.server.raft.group;
 import java.time.Duration;
 
 /**
- * Puts snapshots on hold while a follower catches up. A snapshot truncates the log that the
- * follower needs next, so on a slow link the follower would receive one snapshot after another.
- * Owned by one thread.
+ * Postpones snapshots while a follower catches up. A snapshot truncates the log that the follower
+ * needs next, so on a slow link the follower would receive one snapshot after another. Owned by one
+ * thread.
  */
 final class SnapshotHold {
     /** Bounds the growth of the log for a follower that never catches up. */
     static final Duration MAX_POSTPONEMENT = Duration.ofMinutes(15);
 
     /**
-     * How long the hold lasts after a follower was last seen catching up. Covers the gap between
-     * the end of a snapshot transfer and the first entries sent after it.
+     * How long snapshots stay postponed after a follower was last seen catching up. Covers the gap
+     * between the end of a snapshot transfer and the first entries sent after it.
      */
     private static final Duration LINGER = Duration.ofSeconds(2);
 
-    private boolean isHoldNeeded;
+    private boolean isPostponementNeeded;
     private long lastCatchUpNanos;
-    private long holdStartNanos;
-    private long heldSnapshotIndex;
+    private long postponedSinceNanos;
+    private long lastSnapshotIndex;
 
     /**
      * Returns whether the next snapshot has to wait.
@@ -28,15 +28,15 @@ final class SnapshotHold {
      * @param snapshotIndex the last index of the current snapshot
      */
     boolean shouldPostpone(boolean isCatchingUp, long snapshotIndex, long nowNanos) {
-        if (!isHoldNeeded || snapshotIndex != heldSnapshotIndex) {
-            holdStartNanos = nowNanos;
-            heldSnapshotIndex = snapshotIndex;
+        if (!isPostponementNeeded || snapshotIndex != lastSnapshotIndex) {
+            postponedSinceNanos = nowNanos;
+            lastSnapshotIndex = snapshotIndex;
         }
         if (isCatchingUp) {
             lastCatchUpNanos = nowNanos;
         }
-        isHoldNeeded =
-                isCatchingUp || (isHoldNeeded && nowNanos - lastCatchUpNanos < LINGER.toNanos());
-        return isHoldNeeded && nowNanos - holdStartNanos < MAX_POSTPONEMENT.toNanos();
+        isPostponementNeeded =
+                isCatchingUp || (isPostponementNeeded && nowNanos - lastCatchUpNanos < LINGER.toNanos());
+        return isPostponementNeeded && nowNanos - postponedSinceNanos < MAX_POSTPONEMENT.toNanos();
     }
 }

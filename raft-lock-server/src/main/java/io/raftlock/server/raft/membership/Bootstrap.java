@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * Decides how a node without a cluster becomes a member of one. A pure function of the node's
- * {@link Enrollment} and of its peers' answers.
+ * {@link Enrollment} (its saved membership state) and of its peers' answers.
  *
  * <p>The configured node whose id sorts first invites all others, and each saves the invitation
  * before it answers. When all have answered, the inviter becomes a member. Each of the others
@@ -71,7 +71,11 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
 
     /** What the node must do next. */
     sealed interface Step {
-        /** Ask the peers again a little later. */
+        /**
+         * Ask the peers again a little later.
+         *
+         * @param forWhat a description of what the node is waiting for, shown to the operator
+         */
         record Wait(String forWhat) implements Step {}
 
         /**
@@ -150,33 +154,34 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
      */
     private @Nullable Step joinOrRefuse(Enrollment ownEnrollment, Map<String, Answer> answers) {
         String reporterId = "";
-        Enrollment newest = null;
+        Enrollment newestEnrollment = null;
         for (Map.Entry<String, Answer> each : answers.entrySet()) {
             Introduction introduction = each.getValue().introduction();
             if (introduction != null && introduction.enrollment().isMember()) {
                 Enrollment peerEnrollment = introduction.enrollment();
-                if (newest == null || BY_EPOCH_AND_VERSION.compare(peerEnrollment, newest) > 0) {
-                    newest = peerEnrollment;
+                if (newestEnrollment == null || BY_EPOCH_AND_VERSION.compare(peerEnrollment, newestEnrollment) > 0) {
+                    newestEnrollment = peerEnrollment;
                     reporterId = each.getKey();
                 }
             }
         }
-        return newest == null ? null : joinOrRefuse(ownEnrollment, newest, reporterId);
+        return newestEnrollment == null ? null : joinOrRefuse(ownEnrollment, newestEnrollment, reporterId);
     }
 
-    private Step joinOrRefuse(Enrollment ownEnrollment, Enrollment newest, String reporterId) {
-        if (!ownEnrollment.disk().isEmpty() && newest.hasMember(nodeId, ownEnrollment.disk())) {
+    private Step joinOrRefuse(Enrollment ownEnrollment, Enrollment newestEnrollment, String reporterId) {
+        if (!ownEnrollment.disk().isEmpty() && newestEnrollment.hasMember(nodeId, ownEnrollment.disk())) {
             return new Step.Join(
                     ownEnrollment
-                            .withState(State.MEMBER, newest.cluster(), newest.members())
-                            .withMembers(newest.version(), newest.members())
-                            .withOrigin(newest.origin()));
+                            .withState(State.MEMBER, newestEnrollment.cluster(), newestEnrollment.members())
+                            .withMembers(newestEnrollment.version(), newestEnrollment.members())
+                            .withOrigin(newestEnrollment.origin()));
         }
-        MemberRecord ownRecord = newest.member(nodeId).orElse(null);
+        MemberRecord ownRecord = newestEnrollment.member(nodeId).orElse(null);
         boolean isExpected =
-                ownRecord != null && ownRecord.disk().isEmpty() && newest.version() > 0;
-        // Older versions do not list their members, so this node may be one of them.
-        boolean isNew = ownRecord == null && !newest.members().isEmpty();
+                ownRecord != null && ownRecord.disk().isEmpty() && newestEnrollment.version() > 0;
+        // The member list is empty if the peer runs an older version, so absence from an empty list
+        // does not prove that this node is new.
+        boolean isNew = ownRecord == null && !newestEnrollment.members().isEmpty();
         if (ownRecord != null && isExpected) {
             return new Step.AwaitAddition(ownRecord.raftAddress());
         }
