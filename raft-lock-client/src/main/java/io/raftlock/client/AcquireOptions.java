@@ -55,12 +55,12 @@ public final class AcquireOptions {
      * Limits how long the lock is held, counted from the grant. After that time, the grant is lost
      * with {@link LossReason#MAX_HOLD_REACHED}.
      *
-     * @param longest the maximum hold time; rounded up to whole milliseconds; at most ten years
+     * @param duration the maximum hold time; rounded up to whole milliseconds; at most ten years
      * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
      */
-    public AcquireOptions maxHold(Duration longest) {
-        Objects.requireNonNull(longest, "longest");
-        return with(copy -> copy.maxHoldMillis = Durations.holdMillis("maxHold", longest));
+    public AcquireOptions maxHold(Duration duration) {
+        Objects.requireNonNull(duration, "duration");
+        return with(copy -> copy.maxHoldMillis = Durations.holdMillis("maxHold", duration));
     }
 
     /**
@@ -68,14 +68,14 @@ public final class AcquireOptions {
      * even if it is released earlier or the application exits. This prevents a short scheduled job from running a second time on a machine whose clock is behind. Applies only to a single mutex, not to lock sets,
      * read-write locks or semaphores.
      *
-     * @param shortest the minimum hold time; rounded up to whole milliseconds; at most ten years,
+     * @param duration the minimum hold time; rounded up to whole milliseconds; at most ten years,
      *     and not more than {@link #maxHold}
      * @throws IllegalArgumentException if the time is zero, negative, more than ten years, or more
      *     than {@code maxHold}
      */
-    public AcquireOptions minHold(Duration shortest) {
-        Objects.requireNonNull(shortest, "shortest");
-        return with(copy -> copy.minHoldMillis = Durations.holdMillis("minHold", shortest));
+    public AcquireOptions minHold(Duration duration) {
+        Objects.requireNonNull(duration, "duration");
+        return with(copy -> copy.minHoldMillis = Durations.holdMillis("minHold", duration));
     }
 
     /**

@@ -148,13 +148,13 @@ public interface DistributedLock extends Lock {
     /**
      * Waits for the lock as {@link #tryLock(long, TimeUnit)} does.
      *
-     * @param longest how long to wait
+     * @param maxWait how long to wait
      * @return whether this thread acquired the lock
      * @throws InterruptedException if the thread was interrupted before it acquired the lock
      */
-    default boolean tryLock(Duration longest) throws InterruptedException {
-        Objects.requireNonNull(longest, "longest");
-        return tryLock(Durations.nanos(longest), TimeUnit.NANOSECONDS);
+    default boolean tryLock(Duration maxWait) throws InterruptedException {
+        Objects.requireNonNull(maxWait, "maxWait");
+        return tryLock(Durations.nanos(maxWait), TimeUnit.NANOSECONDS);
     }
 
     /**
@@ -176,12 +176,12 @@ public interface DistributedLock extends Lock {
      * Acquires the lock for this thread as {@link #tryLock(long, TimeUnit)} does. The options have
      * no effect if this thread already holds the lock.
      *
-     * @param longest how long to wait
+     * @param maxWait how long to wait
      * @param options the options for this acquire
      * @return whether this thread acquired the lock
      * @throws InterruptedException if the thread was interrupted before it acquired the lock
      */
-    default boolean tryLock(Duration longest, AcquireOptions options) throws InterruptedException {
+    default boolean tryLock(Duration maxWait, AcquireOptions options) throws InterruptedException {
         throw new UnsupportedOperationException("tryLock with options");
     }
 
@@ -224,7 +224,7 @@ public interface DistributedLock extends Lock {
     /**
      * Runs a task as {@link #run(Runnable)} does, but waits for the lock no longer than the given time. The timeout does not apply to the task itself.
      *
-     * @param longest how long to wait, as for {@link #tryLock(Duration)}
+     * @param maxWait how long to wait, as for {@link #tryLock(Duration)}
      * @param body the task
      * @throws TimeoutException if the lock was still held by another owner after that time; the
      *     task has not run
@@ -234,10 +234,10 @@ public interface DistributedLock extends Lock {
      * @throws LockLostException if the lock was lost before the task had ended
      */
     @SuppressWarnings("try") // the resource is used only for its close()
-    default void run(Duration longest, Runnable body)
+    default void run(Duration maxWait, Runnable body)
             throws InterruptedException, TimeoutException {
         Objects.requireNonNull(body, "body");
-        lockWithin(longest);
+        lockWithin(maxWait);
         try (Unlocking unlocking = this::unlock) {
             body.run();
         }
@@ -246,17 +246,17 @@ public interface DistributedLock extends Lock {
     /**
      * Calls a task as {@link #run(Duration, Runnable)} does, and returns its result.
      *
-     * @param longest how long to wait for the lock
+     * @param maxWait how long to wait for the lock
      * @param body the task
      * @throws TimeoutException if the lock was still held by another owner after that time; the
      *     task has not run
      * @throws Exception if the task throws it
      */
     @SuppressWarnings("try") // the resource is used only for its close()
-    default <T extends @Nullable Object> T call(Duration longest, Callable<T> body)
+    default <T extends @Nullable Object> T call(Duration maxWait, Callable<T> body)
             throws Exception {
         Objects.requireNonNull(body, "body");
-        lockWithin(longest);
+        lockWithin(maxWait);
         try (Unlocking unlocking = this::unlock) {
             return body.call();
         }
@@ -315,22 +315,22 @@ public interface DistributedLock extends Lock {
 
     /** As {@link #runAsync(Duration, Function)}, for a task that does not need the grant. */
     default <T extends @Nullable Object> CompletableFuture<T> runAsync(
-            Duration longest, Supplier<? extends CompletionStage<T>> body) {
+            Duration maxWait, Supplier<? extends CompletionStage<T>> body) {
         Objects.requireNonNull(body, "body");
-        return runAsync(longest, grant -> body.get());
+        return runAsync(maxWait, grant -> body.get());
     }
 
     /** As {@link #runAsync(Duration, AcquireOptions, Function)}, with the default options. */
     default <T extends @Nullable Object> CompletableFuture<T> runAsync(
-            Duration longest, Function<? super LockGrant, ? extends CompletionStage<T>> body) {
-        return runAsync(longest, AcquireOptions.defaults(), body);
+            Duration maxWait, Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        return runAsync(maxWait, AcquireOptions.defaults(), body);
     }
 
     /**
      * Runs a task as {@link #runAsync(Function)} does, but waits for the lock no longer than the
      * given time. The timeout does not apply to the task itself.
      *
-     * @param longest how long to wait, as for {@link #tryAcquireAsync(Duration)}
+     * @param maxWait how long to wait, as for {@link #tryAcquireAsync(Duration)}
      * @param options the options for the acquire
      * @param body the task
      * @return fails with {@link TimeoutException} if the lock was still held by another owner after
@@ -338,10 +338,10 @@ public interface DistributedLock extends Lock {
      *     both cases the task has not run
      */
     default <T extends @Nullable Object> CompletableFuture<T> runAsync(
-            Duration longest,
+            Duration maxWait,
             AcquireOptions options,
             Function<? super LockGrant, ? extends CompletionStage<T>> body) {
-        return new AsyncTask<T>(body).runWithin(this, longest, options);
+        return new AsyncTask<T>(body).runWithin(this, maxWait, options);
     }
 
     /**
@@ -434,7 +434,7 @@ public interface DistributedLock extends Lock {
      * the queue. A free lock is acquired even if the timeout is very short, as with {@link #tryLock(long,
      * TimeUnit)}.
      *
-     * @param longest how long to wait, by the local monotonic clock
+     * @param maxWait how long to wait, by the local monotonic clock
      * @return the grant, or empty if the lock or the cluster was not available in that time
      * @throws ClusterUnavailableException if the time is not positive and no response arrived
      *     within the client's request timeout
@@ -443,19 +443,19 @@ public interface DistributedLock extends Lock {
      * @throws SessionExpiredException if the session was lost while waiting
      * @throws LockRefusedException if the cluster refused the request
      */
-    default Optional<LockGrant> tryAcquire(Duration longest) {
-        return tryAcquire(longest, AcquireOptions.defaults());
+    default Optional<LockGrant> tryAcquire(Duration maxWait) {
+        return tryAcquire(maxWait, AcquireOptions.defaults());
     }
 
     /**
      * Waits for the lock as {@link #tryAcquire(Duration)} does.
      *
-     * @param longest how long to wait
+     * @param maxWait how long to wait
      * @param options the options for this acquire
      * @return the grant, or empty if the lock or the cluster was not available in that time, or if
      *     {@link AcquireOptions#maxHold} elapsed before it arrived
      */
-    Optional<LockGrant> tryAcquire(Duration longest, AcquireOptions options);
+    Optional<LockGrant> tryAcquire(Duration maxWait, AcquireOptions options);
 
     /**
      * Acquires the lock asynchronously. Cancelling the future, or completing it in any other way,
@@ -492,23 +492,23 @@ public interface DistributedLock extends Lock {
      * longer than the given time. A free lock is acquired even if the timeout is very short, as with {@link
      * #tryLock(long, TimeUnit)}.
      *
-     * @param longest how long to wait; zero or less means a single attempt without waiting in the
+     * @param maxWait how long to wait; zero or less means a single attempt without waiting in the
      *     queue
      * @return completes with the grant, or empty if the lock or the cluster was not available in
      *     that time; fails as {@link #tryAcquire(Duration)} does
      */
-    default CompletableFuture<Optional<LockGrant>> tryAcquireAsync(Duration longest) {
-        return tryAcquireAsync(longest, AcquireOptions.defaults());
+    default CompletableFuture<Optional<LockGrant>> tryAcquireAsync(Duration maxWait) {
+        return tryAcquireAsync(maxWait, AcquireOptions.defaults());
     }
 
     /**
      * Acquires the lock asynchronously as {@link #tryAcquireAsync(Duration)} does.
      *
-     * @param longest how long to wait
+     * @param maxWait how long to wait
      * @param options the options for this acquire
      */
     CompletableFuture<Optional<LockGrant>> tryAcquireAsync(
-            Duration longest, AcquireOptions options);
+            Duration maxWait, AcquireOptions options);
 
     /**
      * Not supported: a condition would have to be signalled across the whole cluster.

@@ -136,16 +136,16 @@ public interface DistributedSemaphore {
     /**
      * Runs a task as {@link #run(Runnable)} does, but waits for the permit no longer than the given time. The timeout does not apply to the task itself.
      *
-     * @param longest how long to wait, as for {@link #tryAcquire(Duration)}
+     * @param maxWait how long to wait, as for {@link #tryAcquire(Duration)}
      * @param body the task
      * @throws TimeoutException if no permit was available in that time; the task has not run
      * @throws ClusterUnavailableException if the cluster did not respond in that time; the task has
      *     not run
      */
     @SuppressWarnings("try") // the resource is used only for its close()
-    default void run(Duration longest, Runnable body) throws TimeoutException {
+    default void run(Duration maxWait, Runnable body) throws TimeoutException {
         Objects.requireNonNull(body, "body");
-        try (Unlocking unlocking = acquireWithin(longest)::release) {
+        try (Unlocking unlocking = acquireWithin(maxWait)::release) {
             body.run();
         }
     }
@@ -153,16 +153,16 @@ public interface DistributedSemaphore {
     /**
      * Calls a task as {@link #run(Duration, Runnable)} does, and returns its result.
      *
-     * @param longest how long to wait for the permit
+     * @param maxWait how long to wait for the permit
      * @param body the task
      * @throws TimeoutException if no permit was available in that time; the task has not run
      * @throws Exception if the task throws it
      */
     @SuppressWarnings("try") // the resource is used only for its close()
-    default <T extends @Nullable Object> T call(Duration longest, Callable<T> body)
+    default <T extends @Nullable Object> T call(Duration maxWait, Callable<T> body)
             throws Exception {
         Objects.requireNonNull(body, "body");
-        try (Unlocking unlocking = acquireWithin(longest)::release) {
+        try (Unlocking unlocking = acquireWithin(maxWait)::release) {
             return body.call();
         }
     }
@@ -197,16 +197,16 @@ public interface DistributedSemaphore {
     LockGrant acquire(int permits, AcquireOptions options);
 
     /** Waits for one permit, as {@link #tryAcquire(int, Duration, AcquireOptions)} does. */
-    default Optional<LockGrant> tryAcquire(Duration longest) {
-        return tryAcquire(1, longest);
+    default Optional<LockGrant> tryAcquire(Duration maxWait) {
+        return tryAcquire(1, maxWait);
     }
 
     /**
      * Waits for the given number of permits, as {@link #tryAcquire(int, Duration, AcquireOptions)}
      * does.
      */
-    default Optional<LockGrant> tryAcquire(int permits, Duration longest) {
-        return tryAcquire(permits, longest, AcquireOptions.defaults());
+    default Optional<LockGrant> tryAcquire(int permits, Duration maxWait) {
+        return tryAcquire(permits, maxWait, AcquireOptions.defaults());
     }
 
     /**
@@ -214,11 +214,11 @@ public interface DistributedSemaphore {
      * lock.
      *
      * @param permits as for {@link #acquire(int, AcquireOptions)}
-     * @param longest how long to wait
+     * @param maxWait how long to wait
      * @param options the options for this acquire
      * @return the grant, or empty if there were not enough permits in that time
      */
-    Optional<LockGrant> tryAcquire(int permits, Duration longest, AcquireOptions options);
+    Optional<LockGrant> tryAcquire(int permits, Duration maxWait, AcquireOptions options);
 
     /** Acquires one permit asynchronously, as {@link #acquireAsync(int, AcquireOptions)} does. */
     default CompletableFuture<LockGrant> acquireAsync() {
@@ -239,9 +239,9 @@ public interface DistributedSemaphore {
      * AcquireOptions)} does for a lock.
      *
      * @param permits as for {@link #acquire(int, AcquireOptions)}
-     * @param longest how long to wait
+     * @param maxWait how long to wait
      * @param options the options for this acquire
      */
     CompletableFuture<Optional<LockGrant>> tryAcquireAsync(
-            int permits, Duration longest, AcquireOptions options);
+            int permits, Duration maxWait, AcquireOptions options);
 }

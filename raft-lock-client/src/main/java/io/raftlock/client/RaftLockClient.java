@@ -326,11 +326,11 @@ public final class RaftLockClient implements AutoCloseable {
      * <p>An interrupt ends the wait: the client is closed at once, and the interrupt flag stays
      * set.
      *
-     * @param longest how long to wait for the holders
+     * @param timeout how long to wait for the holders
      */
-    public void close(Duration longest) {
-        Objects.requireNonNull(longest, "longest");
-        core.shutdown().awaitHolders(longest);
+    public void close(Duration timeout) {
+        Objects.requireNonNull(timeout, "timeout");
+        core.shutdown().awaitHolders(timeout);
         core.shutdown().close();
     }
 
@@ -571,7 +571,7 @@ public final class RaftLockClient implements AutoCloseable {
         public Builder meterRegistry(
                 MeterRegistry registry, Function<? super String, String> lockTag) {
             Objects.requireNonNull(registry, "registry");
-            Objects.requireNonNull(lockTag, "tag");
+            Objects.requireNonNull(lockTag, "lockTag");
             metrics = client -> MicrometerMetrics.create(registry, lockTag, client);
             return this;
         }

@@ -83,13 +83,13 @@ public final class TlsOptions {
     /**
      * Trusts CA certificates that are not in a file. Replaces any set with {@link #authority}.
      *
-     * @param current returns one or more certificates. The supplier is called again, on a
+     * @param supplier returns one or more certificates. The supplier is called again, on a
      *     background thread, whenever the client connects. If the result has changed, later
      *     connections use the new certificates
      */
-    public TlsOptions authorities(Supplier<? extends Collection<X509Certificate>> current) {
-        Objects.requireNonNull(current, "current");
-        return withAuthorities(new Source<>(List.of(), () -> requireNonEmpty(current.get())));
+    public TlsOptions authorities(Supplier<? extends Collection<X509Certificate>> supplier) {
+        Objects.requireNonNull(supplier, "supplier");
+        return withAuthorities(new Source<>(List.of(), () -> requireNonEmpty(supplier.get())));
     }
 
     private static List<X509Certificate> requireNonEmpty(Collection<X509Certificate> authorities) {
@@ -120,12 +120,12 @@ public final class TlsOptions {
      * Authenticates with a key and certificate that are not in files. Replaces any set with {@link
      * #certificate}.
      *
-     * @param current returns the private key with its chain of X.509 certificates. The supplier is
+     * @param supplier returns the private key with its chain of X.509 certificates. The supplier is
      *     polled for changes as described for {@link #authorities}
      */
-    public TlsOptions keyEntry(Supplier<KeyStore.PrivateKeyEntry> current) {
-        Objects.requireNonNull(current, "current");
-        return withIdentity(new Source<>(List.of(), () -> identityOf(current.get())));
+    public TlsOptions keyEntry(Supplier<KeyStore.PrivateKeyEntry> supplier) {
+        Objects.requireNonNull(supplier, "supplier");
+        return withIdentity(new Source<>(List.of(), () -> identityOf(supplier.get())));
     }
 
     private static Identity identityOf(KeyStore.PrivateKeyEntry entry) {

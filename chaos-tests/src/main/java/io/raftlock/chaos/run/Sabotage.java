@@ -39,7 +39,7 @@ public final class Sabotage {
                                     new SourceChange(
                                             "lock/StoredCommands",
                                             List.of(
-                                                    "setPermits(at, name, resize.permits(), false);",
+                                                    "setPermits(position, name, resize.permits(), false);",
                                                     "")))),
                     Map.entry(
                             "ANY_VALUE_MATCHES_A_KEY",
@@ -134,8 +134,8 @@ public final class Sabotage {
                                                     "if (true) {",
                                                     "request.session())) { keepAlives.ask(request.session(), reply(",
                                                     "request.session())) { (reply(",
-                                                    "answers.keptAlive(from, frame, request)));",
-                                                    "answers.keptAlive(from, frame, request))).alive();")))),
+                                                    "answers.keptAlive(connection, frame, request)));",
+                                                    "answers.keptAlive(connection, frame, request))).alive();")))),
                     Map.entry(
                             "A_STUCK_LEADER_STAYS",
                             List.of(

@@ -70,8 +70,8 @@ final class Claims {
     }
 
     /** Returns the token of a grant at the given log position. */
-    long tokenAt(LogPosition at) {
-        return epoch.numberAt(at);
+    long tokenAt(LogPosition position) {
+        return epoch.numberAt(position);
     }
 
     /**
@@ -83,13 +83,13 @@ final class Claims {
     }
 
     /** Ends all holds and waits of sessions that end together. */
-    void endAll(LogPosition at, List<Session> endedSessions, HoldRecord.Outcome cause) {
+    void endAll(LogPosition position, List<Session> endedSessions, HoldRecord.Outcome cause) {
         // End the waits first. Otherwise a lock could be granted to a claim that is about to end,
         // and the next hold would get the same token.
         Set<LockName> awaited = new LinkedHashSet<>();
         endedSessions.forEach(session -> endWaits(session, awaited));
-        endedSessions.forEach(session -> endHolds(at, session, cause));
-        awaited.forEach(name -> admitWaiters(at, name));
+        endedSessions.forEach(session -> endHolds(position, session, cause));
+        awaited.forEach(name -> admitWaiters(position, name));
     }
 
     /** Ends the session's waits, and adds the names of their locks to {@code awaited}. */
@@ -100,9 +100,9 @@ final class Claims {
         }
     }
 
-    private void endHolds(LogPosition at, Session session, HoldRecord.Outcome cause) {
+    private void endHolds(LogPosition position, Session session, HoldRecord.Outcome cause) {
         for (Claim claim : session.holds()) {
-            endHold(at, session, claim, cause);
+            endHold(position, session, claim, cause);
         }
     }
 
@@ -110,7 +110,7 @@ final class Claims {
      * Ends the waits of these sessions for locks that their users may no longer acquire, and
      * recalls any such locks that the sessions have cached.
      */
-    void denyWaits(LogPosition at, Access access, Collection<Session> affectedSessions) {
+    void denyWaits(LogPosition position, Access access, Collection<Session> affectedSessions) {
         Set<LockName> awaited = new LinkedHashSet<>();
         Outcome.Refused refusal = new Outcome.Refused(ErrorCode.DENIED);
         for (Session session : affectedSessions) {
@@ -126,7 +126,7 @@ final class Claims {
                 }
             }
         }
-        awaited.forEach(name -> admitWaiters(at, name));
+        awaited.forEach(name -> admitWaiters(position, name));
     }
 
     /** Ends a wait without a grant. This may unblock other waiters: see {@link #admitWaiters}. */
@@ -143,7 +143,7 @@ final class Claims {
      * Expires as many of the command's holds as the entry's work budget allows. The leader proposes
      * another expiry for any that remain.
      */
-    Outcome expireHold(LogPosition at, Command.ExpireHold expire) {
+    Outcome expireHold(LogPosition position, Command.ExpireHold expire) {
         Lock lock = locks.find(expire.name());
         List<Grant> expiredHolds =
                 lock == null
@@ -151,20 +151,20 @@ final class Claims {
                         : lock.expiredHolds(expire.token(), clockMillis, budget.changesLeft());
         for (Grant hold : expiredHolds) {
             if (budget.tryCharge(hold.claim())) {
-                expire(at, hold);
+                expire(position, hold);
             }
         }
         return expiredHolds.isEmpty() ? new Outcome.Overtaken() : new Outcome.Done();
     }
 
     /** Expires as many of a lock's overdue holds as the entry's budget allows. */
-    void expireOverdue(LogPosition at, LockName name) {
+    void expireOverdue(LogPosition position, LockName name) {
         if (!locks.totals().deadlines().hasOverdue(clockMillis)) {
             return;
         }
         Grant hold = firstExpired(name);
         while (hold != null && budget.tryCharge(hold.claim())) {
-            expire(at, hold);
+            expire(position, hold);
             hold = firstExpired(name);
         }
     }
@@ -178,22 +178,22 @@ final class Claims {
         return rounds;
     }
 
-    void endReservation(LogPosition at, Grant reservation, HoldRecord.Outcome cause) {
+    void endReservation(LogPosition position, Grant reservation, HoldRecord.Outcome cause) {
         reports.ended(reservation, cause);
-        releaseAndAdmit(at, reservation.claim());
+        releaseAndAdmit(position, reservation.claim());
     }
 
     /** Ends the hold of a Redis key that is being deleted. */
-    void endKey(LogPosition at, Grant key) {
+    void endKey(LogPosition position, Grant key) {
         if (key.sinceMillis() != 0) {
             heldMillis.add(clockMillis - key.sinceMillis());
         }
-        endReservation(at, key, HoldRecord.Outcome.RELEASED);
+        endReservation(position, key, HoldRecord.Outcome.RELEASED);
     }
 
-    private void expire(LogPosition at, Grant hold) {
+    private void expire(LogPosition position, Grant hold) {
         if (hold.isReservation()) {
-            endReservation(at, hold, HoldRecord.Outcome.EXPIRED);
+            endReservation(position, hold, HoldRecord.Outcome.EXPIRED);
             return;
         }
         Session session = sessions.get(hold.claim().session());
@@ -210,7 +210,7 @@ final class Claims {
         }
         // The lock may stay reserved until its minimum hold time ends, because ExtendHold can set
         // a deadline earlier than that.
-        endHold(at, session, hold.claim(), HoldRecord.Outcome.TIME_LIMIT);
+        endHold(position, session, hold.claim(), HoldRecord.Outcome.TIME_LIMIT);
         if (forcedRecall == null) {
             notices.add(
                     new Notice.HoldEnded(
@@ -222,31 +222,31 @@ final class Claims {
      * Grants the lock to the waiters for which enough permits are free, as far as the entry's
      * budget allows.
      */
-    void admitWaiters(LogPosition at, LockName name) {
-        locks.admit(name, admissionWithinBudget(at));
+    void admitWaiters(LogPosition position, LockName name) {
+        locks.admit(name, admissionWithinBudget(position));
     }
 
     /** Like {@link #admitWaiters}, but ignores the budget. */
-    void admitAllWaiters(LogPosition at, LockName name) {
-        locks.admit(name, next -> grantWaiter(at, next));
+    void admitAllWaiters(LogPosition position, LockName name) {
+        locks.admit(name, next -> grantWaiter(position, next));
     }
 
     /** Resumes the grants that exceeded the budget of earlier entries. */
-    void admitDeferred(LogPosition at) {
+    void admitDeferred(LogPosition position) {
         while (!locks.deferred().isEmpty() && budget.tryCharge(1)) {
             LockName name = locks.deferred().iterator().next();
             locks.deferred().remove(name);
-            admitWaiters(at, name);
+            admitWaiters(position, name);
         }
     }
 
-    private Locks.Admission admissionWithinBudget(LogPosition at) {
-        return next -> budget.tryCharge(next) ? grantWaiter(at, next) : null;
+    private Locks.Admission admissionWithinBudget(LogPosition position) {
+        return next -> budget.tryCharge(next) ? grantWaiter(position, next) : null;
     }
 
     /** Grants a waiter that bypasses the lock sets queued ahead of it. */
-    void grantOutOfTurn(LogPosition at, Claim waiter) {
-        locks.grantOutOfTurn(grantWaiter(at, waiter));
+    void grantOutOfTurn(LogPosition position, Claim waiter) {
+        locks.grantOutOfTurn(grantWaiter(position, waiter));
     }
 
     void stopWaiting(Session session, Claim claim) {
@@ -258,7 +258,7 @@ final class Claims {
      * Ends a hold whose grant never reached its owner. If the hold replaced a reservation that is
      * still valid, the reservation is restored.
      */
-    void cancelHold(LogPosition at, Session session, Grant hold) {
+    void cancelHold(LogPosition position, Session session, Grant hold) {
         Claim claim = hold.claim();
         reports.ended(hold, HoldRecord.Outcome.CANCELLED);
         Grant reservation = hold.replacedReservation();
@@ -268,7 +268,7 @@ final class Claims {
             session.removeHold(claim);
             locks.replace(hold, reservation);
         } else {
-            stopHolding(at, session, claim);
+            stopHolding(position, session, claim);
         }
     }
 
@@ -276,7 +276,7 @@ final class Claims {
      * Ends a hold that was not cancelled. If its minimum hold time has not elapsed, a reservation
      * keeps the lock unavailable until then, unless the release was forced.
      */
-    void endHold(LogPosition at, Session session, Claim claim, HoldRecord.Outcome cause) {
+    void endHold(LogPosition position, Session session, Claim claim, HoldRecord.Outcome cause) {
         Grant hold = locks.grantOf(claim);
         if (hold != null) {
             reports.ended(hold, cause);
@@ -295,11 +295,11 @@ final class Claims {
             session.removeHold(claim);
             locks.replace(hold, reservation);
         } else {
-            stopHolding(at, session, claim);
+            stopHolding(position, session, claim);
         }
     }
 
-    private void stopHolding(LogPosition at, Session session, Claim claim) {
+    private void stopHolding(LogPosition position, Session session, Claim claim) {
         if (claim.lock().mode().equals(LockMode.READ) && rules.refusesUpgradeWithoutReadHold()) {
             Claim upgrade = locks.get(claim.name()).upgrade();
             if (upgrade != null && upgrade.owner().equals(claim.owner())) {
@@ -311,19 +311,19 @@ final class Claims {
             }
         }
         session.removeHold(claim);
-        releaseAndAdmit(at, claim);
+        releaseAndAdmit(position, claim);
     }
 
     /** Releases the claim's locks, and grants them to waiters within the entry's budget. */
-    private void releaseAndAdmit(LogPosition at, Claim claim) {
+    private void releaseAndAdmit(LogPosition position, Claim claim) {
         if (rules.bypassesSetsByCaller()) {
             rounds.beforeHoldEnds(claim, clockMillis);
         }
-        locks.releaseAndAdmit(claim, admissionWithinBudget(at));
+        locks.releaseAndAdmit(claim, admissionWithinBudget(position));
     }
 
-    private Grant grantWaiter(LogPosition at, Claim waiter) {
-        Grant grant = grant(at, waiter);
+    private Grant grantWaiter(LogPosition position, Claim waiter) {
+        Grant grant = grant(position, waiter);
         Outcome.Granted outcome = new Outcome.Granted(grant.token(), grant.deadlineMillis());
         Session session = sessions.get(waiter.session());
         session.removeWait(waiter);
@@ -340,13 +340,13 @@ final class Claims {
      * Creates and reports a hold for the claim. The caller must add it to the lock table and to the
      * session.
      */
-    Grant grant(LogPosition at, Claim claim) {
+    Grant grant(LogPosition position, Claim claim) {
         long deadlineMillis =
                 claim.lock().maxHoldMillis() == 0 ? 0 : clockMillis + claim.lock().maxHoldMillis();
         long sinceMillis = rules.recordsGrantTimes() ? clockMillis : 0;
         recalls.requestSpareTokens(claim);
         reports.granted(claim);
-        return new Grant(claim, tokenAt(at), sinceMillis, deadlineMillis);
+        return new Grant(claim, tokenAt(position), sinceMillis, deadlineMillis);
     }
 
     /** Whether the token is from before the cluster was restored. */

@@ -34,8 +34,8 @@ final class Epoch {
     }
 
     /** Returns the token or id that a command at the given log position assigns. */
-    long numberAt(LogPosition at) {
-        return base + at.value();
+    long numberAt(LogPosition position) {
+        return base + position.value();
     }
 
     boolean isRestored() {
@@ -53,8 +53,8 @@ final class Epoch {
     }
 
     /** Restarts the restore grace period. Never shortens the period or lowers the base. */
-    void restart(LogPosition at, long clockMillis, Command.RestartGrace restart) {
-        base = Math.max(base, restart.tokenFloor() - at.value());
+    void restart(LogPosition position, long clockMillis, Command.RestartGrace restart) {
+        base = Math.max(base, restart.tokenFloor() - position.value());
         graceEndMillis = Math.max(graceEndMillis, clockMillis + restart.graceMillis());
     }
 }

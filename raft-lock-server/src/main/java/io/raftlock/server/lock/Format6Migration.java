@@ -8,7 +8,7 @@ final class Format6Migration {
     private Format6Migration() {}
 
     /** Runs once, in the entry that raises the format. */
-    static void run(LogPosition at, Locks locks, Claims claims, Waits waits) {
+    static void run(LogPosition position, Locks locks, Claims claims, Waits waits) {
         Latches latches = locks.latches();
         for (LatchRecord latch : latches.snapshot()) {
             if (latch.remaining() == latch.count()) {
@@ -23,7 +23,7 @@ final class Format6Migration {
             Lock lock = locks.get(name);
             if (lock.kind() == LockMode.Kind.SEMAPHORE) {
                 waits.refuseOversized(name);
-                claims.admitWaiters(at, name);
+                claims.admitWaiters(position, name);
             } else if (lock.kind() == LockMode.Kind.LATCH && !latches.isOpen(name)) {
                 // Older formats could evict a latch that had reached zero while its lock was still
                 // held, which left the lock with permits. Remove those permits, so that new

@@ -69,7 +69,7 @@ final class KeyCommands {
      *     is waiting for them; see {@link SetPassing}
      */
     Outcome transact(
-            LogPosition at,
+            LogPosition position,
             Session session,
             KeyTransaction transaction,
             List<LockName> bypassedLocks) {
@@ -100,7 +100,7 @@ final class KeyCommands {
         }
         List<@Nullable Grant> oldKeys = new ArrayList<>(names.size());
         names.forEach(name -> oldKeys.add(keyOf(name)));
-        changes.forEach(change -> applyChange(at, session, names.get(change.key()), change));
+        changes.forEach(change -> applyChange(position, session, names.get(change.key()), change));
         if (rules.tracksLongestKeyTtl()) {
             changes.forEach(change -> trackLongestTtl(keyOf(names.get(change.key()))));
         }
@@ -250,13 +250,13 @@ final class KeyCommands {
                 && session.recalls().forcedRecall(hold.claim().number()) == null;
     }
 
-    private void applyChange(LogPosition at, Session session, LockName name, Change change) {
+    private void applyChange(LogPosition position, Session session, LockName name, Change change) {
         long endMillis = change.millis() == NO_EXPIRY ? 0 : claims.clockMillis() + change.millis();
         String client = session.usage().name();
         switch (change.action()) {
-            case TAKE -> locks.add(newKey(at, name, client, change.value(), endMillis));
-            case REPLACE -> update(name, key -> replaceValue(at, key, change.value(), endMillis));
-            case DELETE -> claims.endKey(at, Objects.requireNonNull(holdOf(name)));
+            case TAKE -> locks.add(newKey(position, name, client, change.value(), endMillis));
+            case REPLACE -> update(name, key -> replaceValue(position, key, change.value(), endMillis));
+            case DELETE -> claims.endKey(position, Objects.requireNonNull(holdOf(name)));
             case EXPIRE -> update(name, key -> key.withDeadline(endMillis));
             case PROLONG ->
                     update(name, key -> key.withDeadline(key.deadlineMillis() + change.millis()));
@@ -282,13 +282,13 @@ final class KeyCommands {
         }
     }
 
-    private Grant replaceValue(LogPosition at, Grant key, Bytes value, long endMillis) {
+    private Grant replaceValue(LogPosition position, Grant key, Bytes value, long endMillis) {
         if (value.equals(valueOf(key))) {
             return key.withDeadline(endMillis);
         }
         claims.reports().ended(key, HoldRecord.Outcome.REPLACED);
         // The key stays charged to the client that created it.
-        return newKey(at, key.claim().name(), key.toEntry().client(), value, endMillis);
+        return newKey(position, key.claim().name(), key.toEntry().client(), value, endMillis);
     }
 
     private void update(LockName name, UnaryOperator<Grant> change) {
@@ -297,9 +297,9 @@ final class KeyCommands {
     }
 
     private Grant newKey(
-            LogPosition at, LockName name, String client, Bytes value, long endMillis) {
+            LogPosition position, LockName name, String client, Bytes value, long endMillis) {
         Grant key =
-                Grant.key(name, claims.tokenAt(at), claims.clockMillis(), endMillis, client, value);
+                Grant.key(name, claims.tokenAt(position), claims.clockMillis(), endMillis, client, value);
         claims.reports().granted(key.claim());
         return key;
     }

@@ -49,27 +49,27 @@ final class LegacySetPasses {
      * Follows the wait-for graph from the given claim, and grants each waiter that may bypass a
      * set.
      */
-    void review(LogPosition at, Claim start, WorkBudget.Search search) {
+    void review(LogPosition position, Claim start, WorkBudget.Search search) {
         List<Claim> bypassingWaits = new ArrayList<>();
         Predicate<Claim> collectIfBypassing =
-                wait -> tryBypass(at, wait, search) && bypassingWaits.add(wait);
+                wait -> tryBypass(position, wait, search) && bypassingWaits.add(wait);
         while (search.step()
                 && queues.isWaiting(start)
                 && new WaitWalk(sessions, locks, search, Scope.SESSION)
                         .anyMatch(start, collectIfBypassing, hold -> false)) {
-            claims.grantOutOfTurn(at, bypassingWaits.remove(0));
+            claims.grantOutOfTurn(position, bypassingWaits.remove(0));
         }
     }
 
     /** Decides whether the claim bypasses the sets ahead of it, and if so updates their state. */
-    boolean tryBypass(LogPosition at, Claim claim, WorkBudget.Search search) {
+    boolean tryBypass(LogPosition position, Claim claim, WorkBudget.Search search) {
         if (sessions.get(claim.session()).holdCount() == 0) {
             return false;
         }
         Set<Claim> sets = queues.setsAhead(claim, search);
         List<SetPass> newStates = new ArrayList<>();
         for (Claim set : sets) {
-            SetPass pass = stateAfterBypass(set, claim, claims.tokenAt(at), claims.clockMillis());
+            SetPass pass = stateAfterBypass(set, claim, claims.tokenAt(position), claims.clockMillis());
             // An owner that waits without a timeout may bypass even during a pause. It cannot
             // release its locks while it waits, so delaying it would not help the set.
             boolean isPaused = pass == null;

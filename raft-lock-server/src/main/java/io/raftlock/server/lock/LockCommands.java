@@ -72,58 +72,58 @@ final class LockCommands {
     }
 
     /** Applies a request that is not a duplicate. */
-    Outcome perform(LogPosition at, Session session, Command.Numbered command) {
+    Outcome perform(LogPosition position, Session session, Command.Numbered command) {
         Request.Numbered request = command.request();
         return switch (request.operation()) {
-            case ACQUIRE -> acquire(at, session, (Request.Acquire) request, command.extras());
-            case CANCEL_ACQUIRE -> cancelAcquire(at, session, (Request.CancelAcquire) request);
-            case RELEASE -> release(at, session, (Request.Release) request);
+            case ACQUIRE -> acquire(position, session, (Request.Acquire) request, command.extras());
+            case CANCEL_ACQUIRE -> cancelAcquire(position, session, (Request.CancelAcquire) request);
+            case RELEASE -> release(position, session, (Request.Release) request);
             case EXTEND_HOLD -> extendHold(session, (Request.ExtendHold) request);
             case DETACH_HOLD -> reservations.detach(session, (Request.DetachHold) request);
             // Turns a reservation back into a session's hold.
-            case TAKE_UP -> reservations.takeUp(at, session, (Request.TakeUp) request);
+            case TAKE_UP -> reservations.takeUp(position, session, (Request.TakeUp) request);
             case RENEW_TOKENS -> renewTokens(session, (Request.RenewTokens) request);
             case RESIZE -> {
-                endExpired(at, command.used());
-                yield storedCommands.resize(at, session, (Request.ResizeWithLifetime) request);
+                endExpired(position, command.used());
+                yield storedCommands.resize(position, session, (Request.ResizeWithLifetime) request);
             }
             case COUNT_DOWN -> {
-                endExpired(at, command.used());
+                endExpired(position, command.used());
                 yield storedCommands.countDown(
-                        at, session, (Request.CountDownWithLifetime) request);
+                        position, session, (Request.CountDownWithLifetime) request);
             }
             case DELETE -> {
-                endExpired(at, command.used());
-                yield storedCommands.delete(at, (Request.Delete) request);
+                endExpired(position, command.used());
+                yield storedCommands.delete(position, (Request.Delete) request);
             }
             case TRANSACT -> {
                 KeyTransaction transaction = ((Request.Transact) request).transaction();
-                endExpired(at, transaction.keys());
+                endExpired(position, transaction.keys());
                 List<LockName> keysToCreate = transaction.taken();
                 recalls.recall(keysToCreate, notices);
                 List<LockName> bypassedLocks = new ArrayList<>(0);
                 for (LockName name : keysToCreate) {
-                    if (setPassing.tryBypass(at, (Request.Transact) request, name)) {
+                    if (setPassing.tryBypass(position, (Request.Transact) request, name)) {
                         bypassedLocks.add(name);
                     }
                 }
-                yield keys.transact(at, session, transaction, bypassedLocks);
+                yield keys.transact(position, session, transaction, bypassedLocks);
             }
         };
     }
 
     /** Removes expired holds, latches and permit counts before a request sees them. */
-    private void endExpired(LogPosition at, List<LockName> names) {
+    private void endExpired(LogPosition position, List<LockName> names) {
         if (rules.expiresHoldsOnAccess()) {
             for (LockName name : names) {
-                storedCommands.expire(at, name);
-                claims.expireOverdue(at, name);
+                storedCommands.expire(position, name);
+                claims.expireOverdue(position, name);
             }
         }
     }
 
     private Outcome acquire(
-            LogPosition at, Session session, Request.Acquire acquire, ExtraTerms extras) {
+            LogPosition position, Session session, Request.Acquire acquire, ExtraTerms extras) {
         if (!RequestBounds.isValidRequest(acquire.lock())
                 || !RequestBounds.areValidExtras(acquire.lock(), extras)) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
@@ -132,20 +132,20 @@ final class LockCommands {
         LockRequest lockRequest =
                 isUncontended ? acquire.lock() : locks.withCanonicalName(acquire.lock());
         Claim claim = new Claim(session.id(), acquire.number(), lockRequest, extras);
-        endExpired(at, claim.names());
+        endExpired(position, claim.names());
         Outcome quotaRefusal = quotas.refusalForLocks(session, claim);
         if (quotaRefusal != null) {
             return quotaRefusal;
         }
         if (isUncontended) {
-            return grantAtOnce(at, session, claim);
+            return grantAtOnce(position, session, claim);
         }
         recalls.recall(acquire.lock().names(), notices);
         ErrorCode refusal = availability.refusalFor(claim);
         if (refusal == null && acquire.lock().mode().kind() == LockMode.Kind.LATCH) {
             refusal = storedCommands.refusalForLatch(claim.name(), acquire.lock().mode().limit());
         }
-        if (refusal == null && wasOwnerJustGranted(at, claim)) {
+        if (refusal == null && wasOwnerJustGranted(position, claim)) {
             refusal = ErrorCode.ALREADY_HELD;
         }
         if (refusal != null) {
@@ -156,8 +156,8 @@ final class LockCommands {
             return sizeRefusal;
         }
         if (availability.admits(claim)
-                || (rules.letsHoldersBypassSets() && setPassing.tryBypass(at, claim))) {
-            return grantAtOnce(at, session, claim);
+                || (rules.letsHoldersBypassSets() && setPassing.tryBypass(position, claim))) {
+            return grantAtOnce(position, session, claim);
         }
         return enqueueOrRefuse(session, claim, acquire.queue());
     }
@@ -167,13 +167,13 @@ final class LockCommands {
      * if the command ended an expired hold for which the owner was queued. An owner's read hold and
      * write hold must not share a token, or a release could not tell them apart.
      */
-    private boolean wasOwnerJustGranted(LogPosition at, Claim claim) {
+    private boolean wasOwnerJustGranted(LogPosition position, Claim claim) {
         return claim.lock().mode().kind() == LockMode.Kind.READ_WRITE
-                && locks.findHold(claim.name(), claim.owner(), claims.tokenAt(at)) != null;
+                && locks.findHold(claim.name(), claim.owner(), claims.tokenAt(position)) != null;
     }
 
-    private Outcome grantAtOnce(LogPosition at, Session session, Claim claim) {
-        Grant grant = claims.grant(at, claim);
+    private Outcome grantAtOnce(LogPosition position, Session session, Claim claim) {
+        Grant grant = claims.grant(position, claim);
         locks.add(grant);
         session.addHold(claim);
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
@@ -199,7 +199,7 @@ final class LockCommands {
         return new Outcome.Queued(locks.enqueue(claim));
     }
 
-    private Outcome cancelAcquire(LogPosition at, Session session, Request.CancelAcquire cancel) {
+    private Outcome cancelAcquire(LogPosition position, Session session, Request.CancelAcquire cancel) {
         Outcome.Refused cancelled = new Outcome.Refused(ErrorCode.CANCELLED);
         Claim claim = session.claim(cancel.acquireNumber());
         if (claim == null) {
@@ -211,22 +211,22 @@ final class LockCommands {
         }
         Grant hold = locks.grantOf(claim);
         if (hold != null) {
-            claims.cancelHold(at, session, hold);
+            claims.cancelHold(position, session, hold);
         } else {
             claims.reports().failed(claim);
             claims.stopWaiting(session, claim);
-            claim.names().forEach(name -> claims.admitWaiters(at, name));
+            claim.names().forEach(name -> claims.admitWaiters(position, name));
         }
         session.requests().update(claim.number(), cancelled);
         return new Outcome.Cancelled();
     }
 
-    private Outcome release(LogPosition at, Session session, Request.Release release) {
+    private Outcome release(LogPosition position, Session session, Request.Release release) {
         Grant hold = findHold(release.name(), session, release.owner(), release.token());
         if (hold == null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
-        claims.endHold(at, session, hold.claim(), HoldRecord.Outcome.RELEASED);
+        claims.endHold(position, session, hold.claim(), HoldRecord.Outcome.RELEASED);
         return new Outcome.Released();
     }
 

@@ -57,43 +57,43 @@ public final class LockStateMachine {
     }
 
     /** Creates a state machine that continues from the snapshot. */
-    public LockStateMachine(Snapshot from) {
-        this(from, Capacity.STANDARD);
+    public LockStateMachine(Snapshot snapshot) {
+        this(snapshot, Capacity.STANDARD);
     }
 
     /** Creates a state machine with non-standard limits, for tests. */
-    public LockStateMachine(Snapshot from, Capacity capacity) {
-        epoch = new Epoch(from.epochBase(), from.graceEndMillis());
-        rules = new Rules(from.format());
+    public LockStateMachine(Snapshot snapshot, Capacity capacity) {
+        epoch = new Epoch(snapshot.epochBase(), snapshot.graceEndMillis());
+        rules = new Rules(snapshot.format());
         budget = new WorkBudget(capacity, rules);
         ClientUsage clients = new ClientUsage(footprint);
         sessions = new Sessions(clients, footprint);
         locks = new Locks(capacity, rules, clients, footprint);
         availability = new Availability(locks);
-        access = new Access(from.users());
-        reports = new HoldReports(sessions, access, locks, positionOf(from.appliedIndex()));
+        access = new Access(snapshot.users());
+        reports = new HoldReports(sessions, access, locks, positionOf(snapshot.appliedIndex()));
         recalls = new Recalls(sessions, locks, rules, reports);
-        quotas = new Quotas(from.quotas(), sessions, locks);
+        quotas = new Quotas(snapshot.quotas(), sessions, locks);
         claims = new Claims(sessions, locks, recalls, budget, rules, epoch, reports);
         waits = new Waits(sessions, locks, claims, budget, rules);
-        setPassing = new SetPassing(sessions, locks, claims, budget, rules, from.deferred());
+        setPassing = new SetPassing(sessions, locks, claims, budget, rules, snapshot.deferred());
         lockCommands = new LockCommands(locks, recalls, quotas, claims, waits, setPassing, rules);
-        appliedIndex = from.appliedIndex();
-        clockMillis = from.clockMillis();
-        membership = from.membership();
+        appliedIndex = snapshot.appliedIndex();
+        clockMillis = snapshot.clockMillis();
+        membership = snapshot.membership();
         sessionCommands = new SessionCommands(sessions, access, quotas, claims, rules, epoch);
         keyReads = new KeyReads(sessions, access, locks, lockCommands.keys());
         inventory = new Inventory(sessions, locks, access);
-        for (SessionRecord saved : from.sessions()) {
+        for (SessionRecord saved : snapshot.sessions()) {
             String client = access.clientName(saved.user(), saved.metadata());
             sessions.add(
                     new Session(saved, sessions.countNewSession(client), sessions.blockedOwners()));
         }
-        from.limits().forEach(locks.limits()::put);
-        from.latches().forEach(locks.latches()::put);
-        from.locks().forEach(this::restore);
-        locks.deferred().addAll(from.deferred().admissions());
-        lockCommands.keys().setLimits(from.keyLimits());
+        snapshot.limits().forEach(locks.limits()::put);
+        snapshot.latches().forEach(locks.latches()::put);
+        snapshot.locks().forEach(this::restore);
+        locks.deferred().addAll(snapshot.deferred().admissions());
+        lockCommands.keys().setLimits(snapshot.keyLimits());
     }
 
     private void restore(LockRecord saved) {
@@ -287,18 +287,18 @@ public final class LockStateMachine {
     /**
      * Returns the session's {@linkplain Recall recalls} to include in a keep-alive response.
      *
-     * @param turn selects the page, modulo the number of pages, if the recalls do not fit into one response; see {@link SessionRecalls#forKeepAlive}
+     * @param pageSelector selects the page, modulo the number of pages, if the recalls do not fit into one response; see {@link SessionRecalls#forKeepAlive}
      */
-    public List<Recall> recalls(SessionId id, long turn) {
-        return recalls(id, turn, SessionRecalls.MAX_PER_KEEP_ALIVE);
+    public List<Recall> recalls(SessionId id, long pageSelector) {
+        return recalls(id, pageSelector, SessionRecalls.MAX_PER_KEEP_ALIVE);
     }
 
     /**
      * Like {@link #recalls(SessionId, long)}, with the given page size.
      */
-    public List<Recall> recalls(SessionId id, long turn, int pageSize) {
+    public List<Recall> recalls(SessionId id, long pageSelector, int pageSize) {
         Session session = sessions.find(id);
-        return session == null ? List.of() : session.recalls().forKeepAlive(turn, pageSize);
+        return session == null ? List.of() : session.recalls().forKeepAlive(pageSelector, pageSize);
     }
 
     /** Returns the spare tokens of a cached hold, with which its client can reacquire the lock locally. Returns none once the hold has been recalled. */

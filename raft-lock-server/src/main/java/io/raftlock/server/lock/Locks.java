@@ -350,29 +350,29 @@ final class Locks {
      * {@code oldVersion}. Removes the lock if it is no longer in use.
      */
     private void admitAndStore(Lock oldVersion, Lock newVersion, Admission admission) {
-        Lock now = newVersion;
-        for (Claim next = now.grantableWaiter(); next != null; next = now.grantableWaiter()) {
-            if (next.isLockSet() && !isNextElsewhere(next, now.name())) {
+        Lock current = newVersion;
+        for (Claim next = current.grantableWaiter(); next != null; next = current.grantableWaiter()) {
+            if (next.isLockSet() && !isNextElsewhere(next, current.name())) {
                 break;
             }
             Grant newHold = admission.grant(next);
             if (newHold == null) {
-                deferred.add(now.name());
+                deferred.add(current.name());
                 break;
             }
             waitEnded(next);
             totals.holdBegan(newHold);
-            now = now.dequeue(next, generation).withHold(newHold, generation);
-            holdOtherLocks(newHold, now.name());
+            current = current.dequeue(next, generation).withHold(newHold, generation);
+            holdOtherLocks(newHold, current.name());
         }
-        if (now.isUnused()) {
+        if (current.isUnused()) {
             remove(oldVersion);
             return;
         }
-        if (now != oldVersion) {
-            replace(oldVersion, now);
+        if (current != oldVersion) {
+            replace(oldVersion, current);
         }
-        Claim head = now.isFree() ? now.head() : null;
+        Claim head = current.isFree() ? current.head() : null;
         if (head != null && head.isLockSet()) {
             noteBlocked(head);
         }
@@ -442,8 +442,8 @@ final class Locks {
      * Whether to count the claim when restoring the named lock from a snapshot. A lock set appears
      * in the record of each of its locks, but counts only under the first.
      */
-    static boolean isCountedUnder(Claim claim, LockName record) {
-        return claim.name().equals(record);
+    static boolean isCountedUnder(Claim claim, LockName lockName) {
+        return claim.name().equals(lockName);
     }
 
     /** Returns a snapshot of the locks that any thread may read. */

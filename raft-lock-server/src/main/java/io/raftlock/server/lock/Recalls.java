@@ -68,12 +68,12 @@ final class Recalls {
     }
 
     /** Returns the cached holds that block a request for the given locks. */
-    List<Grant> cachedHolds(List<LockName> wanted) {
+    List<Grant> cachedHolds(List<LockName> names) {
         if (locks.totals().cachedCount() == 0) {
             return List.of();
         }
         List<Grant> cachedHolds = new ArrayList<>();
-        for (LockName name : wanted) {
+        for (LockName name : names) {
             Lock lock = locks.find(name);
             Grant hold = lock == null ? null : lock.oldestGrant();
             if (hold != null && hold.isCached()) {
@@ -84,8 +84,8 @@ final class Recalls {
     }
 
     /** Recalls each of the given locks that is cached. */
-    void recall(List<LockName> wanted, List<Notice> notices) {
-        for (Grant hold : cachedHolds(wanted)) {
+    void recall(List<LockName> names, List<Notice> notices) {
+        for (Grant hold : cachedHolds(names)) {
             if (recallOf(hold.claim()) == null) {
                 notices.add(recall(hold, /* graceEndMillis= */ 0, /* reason= */ ""));
             }

@@ -51,35 +51,35 @@ final class ReservationCommands {
     }
 
     Outcome takeUp(LogPosition position, Session session, Request.TakeUp takeUp) {
-        LockRequest wanted = takeUp.lock();
-        if (!RequestBounds.isValidRequest(wanted)
-                || !RequestBounds.canBeReserved(wanted)
+        LockRequest request = takeUp.lock();
+        if (!RequestBounds.isValidRequest(request)
+                || !RequestBounds.canBeReserved(request)
                 || takeUp.secret() == 0) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        Claim claim = new Claim(session.id(), takeUp.number(), locks.withCanonicalName(wanted));
+        Claim claim = new Claim(session.id(), takeUp.number(), locks.withCanonicalName(request));
         // A reservation has no session, and its secret serves as the owner number.
-        Owner nobody = new Owner(Claim.NO_SESSION, takeUp.secret());
-        Grant reserved = locks.findHold(wanted.name(), nobody, reservedToken(takeUp));
-        if (reserved == null || reserved.isExpired(claims.clockMillis())) {
+        Owner reservationOwner = new Owner(Claim.NO_SESSION, takeUp.secret());
+        Grant reservation = locks.findHold(request.name(), reservationOwner, reservedToken(takeUp));
+        if (reservation == null || reservation.isExpired(claims.clockMillis())) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
-        if (locks.get(wanted.name()).isAwaitedBy(claim.owner())) {
+        if (locks.get(request.name()).isAwaitedBy(claim.owner())) {
             return new Outcome.Refused(ErrorCode.ALREADY_HELD);
         }
         // A client's own reservation counts against its quota already.
-        String client = reserved.toEntry().client();
+        String client = reservation.toEntry().client();
         boolean isOwnReservation = !client.isEmpty() && client.equals(session.usage().name());
         Outcome quotaRefusal = isOwnReservation ? null : quotas.refusalForLocks(session, claim);
         if (quotaRefusal != null) {
             return quotaRefusal;
         }
-        claims.reports().ended(reserved, HoldRecord.Outcome.TAKEN_UP);
+        claims.reports().ended(reservation, HoldRecord.Outcome.TAKEN_UP);
         // Since format 6, the new hold remembers the reservation that it replaces.
         Grant grant = claims.grant(position, claim);
         locks.replace(
-                reserved,
-                rules.tracksHandovers() ? grant.withReplacedReservation(reserved) : grant);
+                reservation,
+                rules.tracksHandovers() ? grant.withReplacedReservation(reservation) : grant);
         session.addHold(claim);
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
     }

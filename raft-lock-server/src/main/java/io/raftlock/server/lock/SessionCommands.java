@@ -47,10 +47,10 @@ final class SessionCommands {
         this.notices = notices;
     }
 
-    Outcome openSession(LogPosition at, Command.OpenSession open, boolean isInGracePeriod) {
+    Outcome openSession(LogPosition position, Command.OpenSession open, boolean isInGracePeriod) {
         Session existing = sessions.find(open.secret());
         if (existing != null) {
-            sessions.touch(existing, at);
+            sessions.touch(existing, position);
             return new Outcome.SessionOpened(existing.id(), existing.ttlMillis());
         }
         if (open.ttlMillis() < ProtocolLimits.MIN_SESSION_TTL_MILLIS
@@ -74,8 +74,8 @@ final class SessionCommands {
         }
         Session session =
                 new Session(
-                        new SessionId(epoch.numberAt(at)),
-                        at,
+                        new SessionId(epoch.numberAt(position)),
+                        position,
                         open,
                         sessions.countNewSession(client),
                         sessions.blockedOwners());
@@ -84,7 +84,7 @@ final class SessionCommands {
         return new Outcome.SessionOpened(session.id(), session.ttlMillis());
     }
 
-    Outcome closeSession(LogPosition at, Command.CloseSession close) {
+    Outcome closeSession(LogPosition position, Command.CloseSession close) {
         Session session = sessions.find(close.session());
         if (session == null) {
             return new Outcome.SessionClosed();
@@ -92,17 +92,17 @@ final class SessionCommands {
         if (!session.secret().equals(close.secret())) {
             return new Outcome.Refused(ErrorCode.DENIED);
         }
-        end(at, List.of(session), EndReason.SESSION_CLOSED);
+        end(position, List.of(session), EndReason.SESSION_CLOSED);
         return new Outcome.SessionClosed();
     }
 
     /** Expires the session. The command is stale, and has no effect, if the session has ended or has had another command applied since the leader proposed the expiry. */
-    Outcome expireSession(LogPosition at, Command.ExpireSession expire) {
+    Outcome expireSession(LogPosition position, Command.ExpireSession expire) {
         Session session = sessions.find(expire.session());
         if (session == null || session.lastCommand() != expire.lastCommand()) {
             return new Outcome.Overtaken();
         }
-        end(at, List.of(session), EndReason.SESSION_EXPIRED);
+        end(position, List.of(session), EndReason.SESSION_EXPIRED);
         return new Outcome.Done();
     }
 
@@ -124,12 +124,12 @@ final class SessionCommands {
         return new Outcome.Done();
     }
 
-    Outcome resetTtl(LogPosition at, Command.ResetTtl reset) {
+    Outcome resetTtl(LogPosition position, Command.ResetTtl reset) {
         Session session = sessions.find(reset.session());
         if (session == null) {
             return new Outcome.Overtaken();
         }
-        sessions.touch(session, at);
+        sessions.touch(session, position);
         return new Outcome.Done();
     }
 
@@ -137,23 +137,23 @@ final class SessionCommands {
      * Applies a user change. Every session must have a valid user, so removing a user or renewing
      * its secret ends the user's sessions.
      */
-    Outcome changeUser(LogPosition at, Command.ChangeUser command) {
+    Outcome changeUser(LogPosition position, Command.ChangeUser command) {
         UserChange change = command.change();
-        User before = access.find(change.name());
-        Outcome outcome = access.change(epoch.numberAt(at), change, sessions.size() > 0);
+        User oldUser = access.find(change.name());
+        Outcome outcome = access.change(epoch.numberAt(position), change, sessions.size() > 0);
         if (change instanceof UserChange.Revoke) {
-            List<Session> userSessions = before == null ? List.of() : sessions.ofUser(before.id());
-            claims.denyWaits(at, access, rules.revokesPerUser() ? userSessions : sessions.all());
-        } else if (before != null && access.find(before.id()) == null) {
-            claims.reports().recordRemovedUser(before);
-            end(at, sessions.ofUser(before.id()), EndReason.SESSION_CLOSED);
+            List<Session> userSessions = oldUser == null ? List.of() : sessions.ofUser(oldUser.id());
+            claims.denyWaits(position, access, rules.revokesPerUser() ? userSessions : sessions.all());
+        } else if (oldUser != null && access.find(oldUser.id()) == null) {
+            claims.reports().recordRemovedUser(oldUser);
+            end(position, sessions.ofUser(oldUser.id()), EndReason.SESSION_CLOSED);
         }
         return outcome;
     }
 
-    private void end(LogPosition at, List<Session> endedSessions, EndReason reason) {
+    private void end(LogPosition position, List<Session> endedSessions, EndReason reason) {
         claims.endAll(
-                at,
+                position,
                 endedSessions,
                 reason == EndReason.SESSION_EXPIRED
                         ? HoldRecord.Outcome.SESSION_EXPIRED
@@ -168,11 +168,11 @@ final class SessionCommands {
      * Restarts the restore grace period. Once a session is open, the cluster is already serving, so
      * it is too late to protect holders from before the restore, and the command is refused.
      */
-    Outcome restartGrace(LogPosition at, Command.RestartGrace restart) {
+    Outcome restartGrace(LogPosition position, Command.RestartGrace restart) {
         if (!epoch.isRestored() || sessions.size() > 0) {
             return new Outcome.Refused(ErrorCode.CHANGE_REFUSED);
         }
-        epoch.restart(at, clockMillis, restart);
+        epoch.restart(position, clockMillis, restart);
         return new Outcome.Done();
     }
 }

@@ -68,21 +68,21 @@ final class SetPassing {
      * Tries to let a new claim bypass the sets that block it. If this returns true, the bypass has
      * been recorded and the claim must be granted.
      */
-    boolean tryBypass(LogPosition at, Claim claim) {
-        return tryBypass(at, claim, budget.search(SHORT_SEARCH_STEPS));
+    boolean tryBypass(LogPosition position, Claim claim) {
+        return tryBypass(position, claim, budget.search(SHORT_SEARCH_STEPS));
     }
 
     /**
      * Tries to let a Redis transaction bypass the set that heads the queue of a free lock. Returns
      * true if the transaction may acquire the lock.
      */
-    boolean tryBypass(LogPosition at, Request.Transact request, LockName name) {
+    boolean tryBypass(LogPosition position, Request.Transact request, LockName name) {
         Lock lock = locks.find(name);
         return rules.bypassesSetsByCaller()
                 && lock != null
                 && lock.isFree()
                 && tryBypass(
-                        at,
+                        position,
                         new Claim(
                                 request.session(),
                                 request.number(),
@@ -90,10 +90,10 @@ final class SetPassing {
     }
 
     /** Grants the waiters that the last command has made eligible to bypass a set. */
-    void afterCommand(LogPosition at) {
+    void afterCommand(LogPosition position) {
         for (Claim wait : locks.drainNewlyBlockedWaiters()) {
             if (!locks.keptFreeLocks().isEmpty()) {
-                review(at, wait, budget.search(SHORT_SEARCH_STEPS));
+                review(position, wait, budget.search(SHORT_SEARCH_STEPS));
             }
         }
     }
@@ -103,7 +103,7 @@ final class SetPassing {
     }
 
     /** Continues the review of the locks that sets keep free, if it is due. */
-    void reviewIfDue(LogPosition at) {
+    void reviewIfDue(LogPosition position) {
         if (!isReviewDue(claims.clockMillis())) {
             return;
         }
@@ -118,7 +118,7 @@ final class SetPassing {
             if (head == null) {
                 return;
             }
-            review(at, head, budget.search());
+            review(position, head, budget.search());
             if (locks.keptFreeLocks().isEmpty()) {
                 reviewedUpTo = "";
                 return;
@@ -130,17 +130,17 @@ final class SetPassing {
      * Follows the wait-for graph from the given claim, and grants each waiter that may bypass a
      * set.
      */
-    private void review(LogPosition at, Claim start, WorkBudget.Search search) {
+    private void review(LogPosition position, Claim start, WorkBudget.Search search) {
         if (!rules.bypassesSetsByCaller()) {
-            legacy.review(at, start, search);
+            legacy.review(position, start, search);
             return;
         }
         boolean hasGranted = true;
         while (hasGranted && search.step() && queues.isWaiting(start)) {
             hasGranted = false;
-            for (Claim wait : candidates(at, start, search)) {
-                if (tryBypass(at, wait, search)) {
-                    claims.grantOutOfTurn(at, wait);
+            for (Claim wait : candidates(position, start, search)) {
+                if (tryBypass(position, wait, search)) {
+                    claims.grantOutOfTurn(position, wait);
                     hasGranted = true;
                 }
             }
@@ -156,7 +156,7 @@ final class SetPassing {
      * waiters. Those are more likely to hold a lock, as callers that hold nothing have usually
      * waited longer.
      */
-    private List<Claim> candidates(LogPosition at, Claim start, WorkBudget.Search search) {
+    private List<Claim> candidates(LogPosition position, Claim start, WorkBudget.Search search) {
         List<Claim> candidates = new ArrayList<>();
         int stepsReservedForBypasses = search.stepsLeft() / 2;
         boolean unused =
@@ -172,7 +172,7 @@ final class SetPassing {
                                 },
                                 hold -> false);
         candidates.sort(Claim.ORDER.reversed());
-        long positionHash = at.value() * HASH_MULTIPLIER;
+        long positionHash = position.value() * HASH_MULTIPLIER;
         int choiceCount =
                 positionHash >>> 62 == 0
                         ? candidates.size()
@@ -188,9 +188,9 @@ final class SetPassing {
      * Decides whether the claim bypasses the sets ahead of it, and if so records the bypass in each
      * set's {@link SetPass}.
      */
-    private boolean tryBypass(LogPosition at, Claim claim, WorkBudget.Search search) {
+    private boolean tryBypass(LogPosition position, Claim claim, WorkBudget.Search search) {
         if (!rules.bypassesSetsByCaller()) {
-            return legacy.tryBypass(at, claim, search);
+            return legacy.tryBypass(position, claim, search);
         }
         Session session = sessions.get(claim.session());
         if (session.holdCount() == 0 && !session.isRedisSession()) {
@@ -205,7 +205,7 @@ final class SetPassing {
                     rounds.stateAfterBypass(
                             set,
                             claim,
-                            claims.tokenAt(at),
+                            claims.tokenAt(position),
                             claims.clockMillis(),
                             () ->
                                     session.callerHoldsAnyLock(claim)

@@ -34,7 +34,7 @@ final class StoredCommands {
 
     // -- semaphores
 
-    Outcome resize(LogPosition at, Session session, Request.ResizeWithLifetime resize) {
+    Outcome resize(LogPosition position, Session session, Request.ResizeWithLifetime resize) {
         LockName name = resize.name();
         if (!RequestBounds.isCount(resize.permits())
                 || !RequestBounds.isDuration(resize.lifetimeMillis())) {
@@ -57,7 +57,7 @@ final class StoredCommands {
                         newDeadline(
                                 resize.lifetimeMillis(),
                                 oldLimit == null ? 0 : oldLimit.deadlineMillis())));
-        setPermits(at, name, resize.permits(), false);
+        setPermits(position, name, resize.permits(), false);
         return new Outcome.Done();
     }
 
@@ -74,7 +74,7 @@ final class StoredCommands {
      * Sets the total number of permits of a semaphore that is in use, and grants or refuses the
      * affected waiters. For {@code isInherited}, see {@link LockRecord#inheritedLimit}.
      */
-    private void setPermits(LogPosition at, LockName name, int permits, boolean isInherited) {
+    private void setPermits(LogPosition position, LockName name, int permits, boolean isInherited) {
         Lock lock = locks.find(name);
         if (lock == null || lock.kind() != LockMode.Kind.SEMAPHORE) {
             return;
@@ -84,9 +84,9 @@ final class StoredCommands {
         if (rules.refusesOversizedRequests()) {
             waits.refuseOversized(name);
         }
-        claims.admitWaiters(at, name);
+        claims.admitWaiters(position, name);
         if (isSmaller && rules.refusesOversizedRequests()) {
-            waits.refuseDeadlocked(at, name);
+            waits.refuseDeadlocked(position, name);
         }
     }
 
@@ -94,17 +94,17 @@ final class StoredCommands {
      * Undoes a resize. A semaphore in use reverts to the permit count that its oldest claim
      * declares.
      */
-    private void deleteLimit(LogPosition at, LockName name) {
+    private void deleteLimit(LogPosition position, LockName name) {
         limits.remove(name);
         Lock lock = locks.find(name);
         if (lock != null) {
-            setPermits(at, name, lock.oldestClaim().lock().mode().limit(), true);
+            setPermits(position, name, lock.oldestClaim().lock().mode().limit(), true);
         }
     }
 
     // -- latches
 
-    Outcome countDown(LogPosition at, Session session, Request.CountDownWithLifetime countDown) {
+    Outcome countDown(LogPosition position, Session session, Request.CountDownWithLifetime countDown) {
         LockName name = countDown.name();
         if (!RequestBounds.isCount(countDown.count())
                 || countDown.by() < 0
@@ -136,7 +136,7 @@ final class StoredCommands {
             // A latch opens when its count reaches zero. An open latch is represented as a lock
             // with enough permits for all its waiters.
             locks.resize(name, LockMode.MAX_PERMITS, false);
-            claims.admitWaiters(at, name);
+            claims.admitWaiters(position, name);
         }
         return new Outcome.Counted(remaining);
     }
@@ -199,9 +199,9 @@ final class StoredCommands {
         return isWithinClientShare && latches.makeRoom() ? null : tableFull("latches");
     }
 
-    private void deleteLatch(LogPosition at, LockName name) {
+    private void deleteLatch(LogPosition position, LockName name) {
         if (latches.isOpen(name)) {
-            claims.admitAllWaiters(at, name);
+            claims.admitAllWaiters(position, name);
         }
         latches.remove(name);
         Lock latchLock = locks.find(name);
@@ -212,34 +212,34 @@ final class StoredCommands {
                             "the latch was deleted, or its lifetime ended, before it opened");
             latchLock.waiters().forEach(waiter -> claims.refuseWaiter(waiter, refusal));
             locks.resize(name, 0, false);
-            claims.admitWaiters(at, name);
+            claims.admitWaiters(position, name);
         }
     }
 
     // -- deletion and expiry
 
-    Outcome delete(LogPosition at, Request.Delete delete) {
+    Outcome delete(LogPosition position, Request.Delete delete) {
         LockMode.Kind kindToDelete = delete.of();
         return switch (kindToDelete) {
-            case LATCH -> deletionOutcome(deleteLatchIfAny(at, delete.name()));
-            case SEMAPHORE -> deletionOutcome(deleteLimitIfAny(at, delete.name()));
+            case LATCH -> deletionOutcome(deleteLatchIfAny(position, delete.name()));
+            case SEMAPHORE -> deletionOutcome(deleteLimitIfAny(position, delete.name()));
             case MUTEX, READ_WRITE -> new Outcome.Refused(ErrorCode.MALFORMED);
         };
     }
 
-    Outcome forceDelete(LogPosition at, LockName name) {
-        boolean hadLatch = deleteLatchIfAny(at, name);
-        boolean hadLimit = deleteLimitIfAny(at, name);
+    Outcome forceDelete(LogPosition position, LockName name) {
+        boolean hadLatch = deleteLatchIfAny(position, name);
+        boolean hadLimit = deleteLimitIfAny(position, name);
         Lock lock = locks.find(name);
         Grant hold = lock == null ? null : lock.oldestGrant();
         if (hold == null || !hold.isReservation()) {
             return deletionOutcome(hadLatch || hadLimit);
         }
-        claims.endReservation(at, hold, HoldRecord.Outcome.FORCED);
+        claims.endReservation(position, hold, HoldRecord.Outcome.FORCED);
         return new Outcome.Done();
     }
 
-    private boolean deleteLatchIfAny(LogPosition at, LockName name) {
+    private boolean deleteLatchIfAny(LogPosition position, LockName name) {
         Lock latchLock = locks.find(name);
         boolean exists =
                 latches.has(name)
@@ -247,15 +247,15 @@ final class StoredCommands {
                                 && latchLock.kind() == LockMode.Kind.LATCH
                                 && latchLock.head() != null);
         if (exists) {
-            deleteLatch(at, name);
+            deleteLatch(position, name);
         }
         return exists;
     }
 
-    private boolean deleteLimitIfAny(LogPosition at, LockName name) {
+    private boolean deleteLimitIfAny(LogPosition position, LockName name) {
         boolean exists = limits.has(name);
         if (exists) {
-            deleteLimit(at, name);
+            deleteLimit(position, name);
         }
         return exists;
     }
@@ -265,25 +265,25 @@ final class StoredCommands {
     }
 
     /** Deletes the name's latch or resized permit count if its lifetime has ended. */
-    void expire(LogPosition at, LockName name) {
+    void expire(LogPosition position, LockName name) {
         if (!locks.totals().stored().hasDeadlines()) {
             return;
         }
         LatchRecord latch = latches.find(name);
         if (latch != null && isExpired(latch.deadlineMillis())) {
-            deleteLatch(at, name);
+            deleteLatch(position, name);
         }
         SemaphoreLimit limit = limits.find(name);
         if (limit != null && isExpired(limit.deadlineMillis())) {
-            deleteLimit(at, name);
+            deleteLimit(position, name);
         }
     }
 
     /** Deletes as many expired latches and permit counts as the budget allows. */
-    void expireSome(LogPosition at, WorkBudget budget) {
+    void expireSome(LogPosition position, WorkBudget budget) {
         StoredEntry next = locks.totals().stored().firstExpired(claims.clockMillis());
         while (next != null && budget.tryCharge(1)) {
-            expire(at, next.name());
+            expire(position, next.name());
             next = locks.totals().stored().firstExpired(claims.clockMillis());
         }
     }

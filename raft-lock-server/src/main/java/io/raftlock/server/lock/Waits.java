@@ -81,7 +81,7 @@ final class Waits {
      * Breaks the deadlocks caused by shrinking a semaphore. Every such deadlock involves a holder
      * of the semaphore.
      */
-    void refuseDeadlocked(LogPosition at, LockName name) {
+    void refuseDeadlocked(LogPosition position, LockName name) {
         Lock lock = locks.find(name);
         if (lock == null || lock.waiterCount() == 0) {
             return;
@@ -93,7 +93,7 @@ final class Waits {
                     wait == null ? null : refusalForWait(sessions.get(wait.session()), wait);
             if (wait != null && refusal != null) {
                 claims.refuseWaiter(wait, refusal);
-                wait.names().forEach(awaitedName -> claims.admitWaiters(at, awaitedName));
+                wait.names().forEach(awaitedName -> claims.admitWaiters(position, awaitedName));
             }
         }
     }

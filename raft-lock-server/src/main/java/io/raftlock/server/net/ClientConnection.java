@@ -220,7 +220,7 @@ public final class ClientConnection {
      * appended to the log.
      */
     public void allRead() {
-        router.allRead();
+        router.onReadComplete();
     }
 
     private void handleHello(RequestFrame frame) {

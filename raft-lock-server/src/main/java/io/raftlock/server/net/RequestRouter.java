@@ -103,7 +103,7 @@ public final class RequestRouter {
      * Appends the buffered commands to the log. Called when a connection has routed all the
      * requests that it has received so far.
      */
-    void allRead() {
+    void onReadComplete() {
         log.appendOffered();
     }
 

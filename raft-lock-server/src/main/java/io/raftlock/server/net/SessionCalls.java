@@ -20,7 +20,7 @@ import java.util.Optional;
 /**
  * Opens, attaches, keeps alive and closes sessions, on the leader. Requests arrive on the event
  * loops; verdicts are delivered on the apply thread, and keep-alive results on the tick thread. In
- * each method, {@code from} is the connection on which the request arrived.
+ * each method, {@code connection} is the connection on which the request arrived.
  */
 final class SessionCalls {
     private final NodeFacts facts;
@@ -54,10 +54,10 @@ final class SessionCalls {
         this.memory = memory;
     }
 
-    void openSession(ClientConnection from, long callId, Request.OpenSession request) {
+    void openSession(ClientConnection connection, long callId, Request.OpenSession request) {
         Optional<String> ttlError = facts.objectionToTtl(request.ttlMillis());
         if (ttlError.isPresent()) {
-            from.send(callId, new Response.Refused(ErrorCode.INVALID_TTL, ttlError.get()));
+            connection.send(callId, new Response.Refused(ErrorCode.INVALID_TTL, ttlError.get()));
             return;
         }
         long restoreGraceMillis =
@@ -65,72 +65,72 @@ final class SessionCalls {
         if (restoreGraceMillis > 0) {
             // The state machine would also refuse, but refusing here keeps the clients' constant
             // retries out of the log.
-            from.send(
+            connection.send(
                     callId,
                     new Response.Refused(
                             ErrorCode.BUSY, RefusalText.inRestoreGracePeriod(restoreGraceMillis)));
             return;
         }
-        User user = permissions.user(from.caller());
+        User user = permissions.user(connection.caller());
         if (user == null) {
-            refuseUnauthenticated(from, callId);
+            refuseUnauthenticated(connection, callId);
             return;
         }
         String client = log.read(state -> state.access().clientName(user.id(), request.metadata()));
-        String quotaError = quotas.admit(from, client);
+        String quotaError = quotas.admit(connection, client);
         if (quotaError != null) {
-            from.send(callId, OlderVersions.sessionLimitRefusal(from, quotaError));
+            connection.send(callId, OlderVersions.sessionLimitRefusal(connection, quotaError));
             return;
         }
         Command command =
                 new Command.OpenSession(
                         request.secret(), request.ttlMillis(), request.metadata(), user.id());
-        memory.offer(command, verdict -> answerOpenSession(from, callId, verdict));
+        memory.offer(command, verdict -> answerOpenSession(connection, callId, verdict));
         log.appendOffered();
     }
 
-    private void answerOpenSession(ClientConnection from, long callId, Verdict verdict) {
+    private void answerOpenSession(ClientConnection connection, long callId, Verdict verdict) {
         Outcome outcome = verdict instanceof Verdict.Done done ? done.outcome() : null;
         if (outcome instanceof Outcome.SessionOpened opened) {
-            attach(from, opened.session());
+            attach(connection, opened.session());
         }
         if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.DENIED) {
-            refuseUnauthenticated(from, callId);
+            refuseUnauthenticated(connection, callId);
         } else if (outcome instanceof Outcome.Refused refused
                 && refused.code() == ErrorCode.LIMIT_REACHED) {
-            from.send(callId, OlderVersions.sessionLimitRefusal(from, refused.detail()));
+            connection.send(callId, OlderVersions.sessionLimitRefusal(connection, refused.detail()));
         } else {
-            answers.answer(from, callId, /* number= */ 0, verdict);
+            answers.answer(connection, callId, /* number= */ 0, verdict);
         }
     }
 
-    private void refuseUnauthenticated(ClientConnection from, long callId) {
-        from.send(callId, permissions.denied(from.caller(), from.caller().authenticationFailure()));
+    private void refuseUnauthenticated(ClientConnection connection, long callId) {
+        connection.send(callId, permissions.denied(connection.caller(), connection.caller().authenticationFailure()));
     }
 
-    void attach(ClientConnection from, long callId, Request.Attach request) {
+    void attach(ClientConnection connection, long callId, Request.Attach request) {
         if (log.read(state -> state.isSecretWrong(request.session(), request.secret()))) {
-            from.send(callId, permissions.denied(from.caller(), RefusalText.of(ErrorCode.DENIED)));
+            connection.send(callId, permissions.denied(connection.caller(), RefusalText.of(ErrorCode.DENIED)));
         } else if (log.read(state -> state.lastCommand(request.session()).isPresent())) {
             // The session is open, because the state keeps a last command only for open sessions.
-            confirmAttach(from, callId, request.session());
+            confirmAttach(connection, callId, request.session());
         } else {
             // A newer leader may know the session. Use a keep-alive to confirm leadership before
             // reporting the session as expired.
             keepAlives.ask(
                     request.session(),
-                    reply(from, callId, request.session(), () -> attach(from, callId, request)));
+                    reply(connection, callId, request.session(), () -> attach(connection, callId, request)));
         }
     }
 
-    private void confirmAttach(ClientConnection from, long callId, SessionId session) {
+    private void confirmAttach(ClientConnection connection, long callId, SessionId session) {
         log.read(state -> state.clientName(session))
-                .ifPresent(client -> quotas.readmit(from, client, sessions.connectionOf(session)));
-        if (attach(from, session)) {
-            from.send(callId, new Response.Attached(session));
-            answers.repeatRecalls(from, session);
+                .ifPresent(client -> quotas.readmit(connection, client, sessions.connectionOf(session)));
+        if (attach(connection, session)) {
+            connection.send(callId, new Response.Attached(session));
+            answers.repeatRecalls(connection, session);
         } else {
-            from.send(callId, answers.notLeader());
+            connection.send(callId, answers.notLeader());
         }
     }
 
@@ -139,60 +139,60 @@ final class SessionCalls {
      * meantime. Stepping down clears the connected sessions, so traffic on this connection would
      * not renew the session.
      */
-    private boolean attach(ClientConnection from, SessionId session) {
-        SessionPresence presence = sessions.attach(session, from);
-        from.attachTo(session, presence);
+    private boolean attach(ClientConnection connection, SessionId session) {
+        SessionPresence presence = sessions.attach(session, connection);
+        connection.attachTo(session, presence);
         if (sessions.isOpen(session, presence)) {
             return true;
         }
-        from.detach();
+        connection.detach();
         return false;
     }
 
-    void closeSession(ClientConnection from, long callId, Request.CloseSession request) {
+    void closeSession(ClientConnection connection, long callId, Request.CloseSession request) {
         log.propose(
                 new Command.CloseSession(request.session(), request.secret()),
-                verdict -> answers.answer(from, callId, /* number= */ 0, verdict));
+                verdict -> answers.answer(connection, callId, /* number= */ 0, verdict));
     }
 
     /**
      * Closes a session whose client has reported its locks as lost. The history records the loss if
      * the log format supports that.
      */
-    void giveUpSession(ClientConnection from, long callId, Request.CloseSession request) {
+    void giveUpSession(ClientConnection connection, long callId, Request.CloseSession request) {
         Command.CloseSession close = new Command.CloseSession(request.session(), request.secret());
         Command attributedClose = Command.Attributed.givenUp(close);
         log.propose(
                 log.read(LockStateMachine::format) >= attributedClose.requiredFormat()
                         ? attributedClose
                         : close,
-                verdict -> answers.answer(from, callId, /* number= */ 0, verdict));
+                verdict -> answers.answer(connection, callId, /* number= */ 0, verdict));
     }
 
-    void keepAlive(ClientConnection from, RequestFrame frame, Request.KeepAlive request) {
+    void keepAlive(ClientConnection connection, RequestFrame frame, Request.KeepAlive request) {
         long callId = frame.callId();
         if (request.pending().size() > ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE) {
             // The answer can be three times as long as the request, and must fit into a frame.
-            from.send(
+            connection.send(
                     callId,
                     new Response.Refused(
                             ErrorCode.MALFORMED,
                             "a keep-alive can ask about at most %d requests"
                                     .formatted(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE)));
-        } else if (checkAttached(from, callId, request.session())) {
+        } else if (checkAttached(connection, callId, request.session())) {
             keepAlives.ask(
                     request.session(),
                     reply(
-                            from,
+                            connection,
                             callId,
                             request.session(),
-                            () -> answers.keptAlive(from, frame, request)));
+                            () -> answers.keptAlive(connection, frame, request)));
         }
     }
 
     /** Returns a callback that runs {@code onAlive} on success, and otherwise sends the error. */
     private KeepAliveReply reply(
-            ClientConnection from, long callId, SessionId session, Runnable onAlive) {
+            ClientConnection connection, long callId, SessionId session, Runnable onAlive) {
         return new KeepAliveReply() {
             @Override
             public void alive() {
@@ -201,22 +201,22 @@ final class SessionCalls {
 
             @Override
             public void expired() {
-                from.send(callId, answers.sessionExpired(session));
+                connection.send(callId, answers.sessionExpired(session));
             }
 
             @Override
             public void unconfirmed() {
-                from.send(callId, answers.notLeader());
+                connection.send(callId, answers.notLeader());
             }
         };
     }
 
     /** Returns whether the connection is attached to the session, and sends a refusal if not. */
-    boolean checkAttached(ClientConnection from, long callId, SessionId session) {
-        if (from.isAttachedTo(session)) {
+    boolean checkAttached(ClientConnection connection, long callId, SessionId session) {
+        if (connection.isAttachedTo(session)) {
             return true;
         }
-        from.send(
+        connection.send(
                 callId,
                 new Response.Refused(
                         ErrorCode.DENIED, "this connection is not attached to the session"));

@@ -34,7 +34,7 @@ final class LeaderSession {
      *
      * @param ttlMillis the TTL of each session
      */
-    record Route(GatewayNode node, GatewayPlatform platform, long ttlMillis) {}
+    record Context(GatewayNode node, GatewayPlatform platform, long ttlMillis) {}
 
     /** Sends requests through the session and receives the session's events. */
     interface Owner {
@@ -53,7 +53,7 @@ final class LeaderSession {
         void received(Response message);
     }
 
-    private final Route route;
+    private final Context context;
     private final RedisCaller caller;
     private final Owner owner;
     private SessionSecret secret = newSecret();
@@ -63,8 +63,8 @@ final class LeaderSession {
     private boolean isAttached;
     private String problem = "";
 
-    LeaderSession(Route route, RedisCaller caller, Owner owner) {
-        this.route = route;
+    LeaderSession(Context context, RedisCaller caller, Owner owner) {
+        this.context = context;
         this.caller = caller;
         this.owner = owner;
     }
@@ -98,11 +98,11 @@ final class LeaderSession {
 
     /** Connects to the current leader if necessary, closing any link to a former leader. */
     void connect() {
-        Leadership leadership = route.node().leadership();
+        Leadership leadership = context.node().leadership();
         if (link != null && !leadership.leaderId().equals(leaderId)) {
             link.close();
         }
-        Link newLink = link == null ? route.platform().toLeader(leadership, caller) : null;
+        Link newLink = link == null ? context.platform().toLeader(leadership, caller) : null;
         if (newLink == null) {
             return;
         }
@@ -132,7 +132,7 @@ final class LeaderSession {
                     source,
                     source.ask(
                             id == null
-                                    ? new Request.OpenSession(secret, route.ttlMillis(), client)
+                                    ? new Request.OpenSession(secret, context.ttlMillis(), client)
                                     : new Request.Attach(id, secret)));
         } else if (answer instanceof Response.SessionOpened opened) {
             id = opened.session();

@@ -74,7 +74,7 @@ public final class RedisListener implements AutoCloseable {
         // leave room for the leader's other clients.
         int maxLinks = Math.max(1, maxConnections / (ProtocolLimits.MAX_MEMBERS + 1));
         Upstreams upstreams =
-                new Upstreams(new LeaderSession.Route(node, connector, ttlMillis), maxLinks);
+                new Upstreams(new LeaderSession.Context(node, connector, ttlMillis), maxLinks);
         HostPort ownAddress = nodeConfig.advertisedRedisAddress().orElseThrow();
         shared =
                 new Commands.Shared(

@@ -118,16 +118,16 @@ final class Upstream implements LeaderSession.Owner {
     private long nextConnectNanos;
     private long detachedSinceNanos;
 
-    Upstream(LeaderSession.Route route, RedisCaller caller, LongSupplier clockNanos) {
+    Upstream(LeaderSession.Context context, RedisCaller caller, LongSupplier clockNanos) {
         this.clockNanos = clockNanos;
-        limits = route.platform().limits();
+        limits = context.platform().limits();
         lastUsedNanos = clockNanos.getAsLong();
         lastKeepAliveNanos = lastUsedNanos;
         nextConnectNanos = lastUsedNanos;
         detachedSinceNanos = lastUsedNanos;
-        session = new LeaderSession(route, caller, this);
+        session = new LeaderSession(context, caller, this);
         keepAliveIntervalNanos =
-                TimeUnit.MILLISECONDS.toNanos(route.ttlMillis()) / KEEP_ALIVES_PER_TTL;
+                TimeUnit.MILLISECONDS.toNanos(context.ttlMillis()) / KEEP_ALIVES_PER_TTL;
     }
 
     /** Completes when the leader has accepted the caller's credentials. */

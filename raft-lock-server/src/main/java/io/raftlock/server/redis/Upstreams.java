@@ -17,7 +17,7 @@ final class Upstreams {
     private static final long TICK_MILLIS = 20;
 
     private final GatewayPlatform platform;
-    private final LeaderSession.Route route;
+    private final LeaderSession.Context context;
     private final int maxUpstreams;
 
     /** The upstreams, least recently used first. */
@@ -26,9 +26,9 @@ final class Upstreams {
     private boolean isTicking;
     private boolean isDraining;
 
-    Upstreams(LeaderSession.Route route, int maxUpstreams) {
-        this.platform = route.platform();
-        this.route = route;
+    Upstreams(LeaderSession.Context context, int maxUpstreams) {
+        this.platform = context.platform();
+        this.context = context;
         this.maxUpstreams = maxUpstreams;
     }
 
@@ -48,7 +48,7 @@ final class Upstreams {
         if (byCaller.size() >= maxUpstreams) {
             evictOne();
         }
-        Upstream newUpstream = new Upstream(route, caller, platform::nanoTime);
+        Upstream newUpstream = new Upstream(context, caller, platform::nanoTime);
         byCaller.put(caller, newUpstream);
         if (!isTicking) {
             isTicking = true;
@@ -129,7 +129,7 @@ final class Upstreams {
     }
 
     private void awaitLeader(CompletableFuture<Void> result, long sinceNanos) {
-        if (!route.node().leadership().leaderId().isEmpty()) {
+        if (!context.node().leadership().leaderId().isEmpty()) {
             result.complete(null);
         } else if (platform.nanoTime() - sinceNanos > Upstream.TIMEOUT_NANOS) {
             result.completeExceptionally(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));

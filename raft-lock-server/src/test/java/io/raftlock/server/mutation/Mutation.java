@@ -14,7 +14,7 @@ public enum Mutation {
             "lock/LockCommands",
             "if (session.requests().answerTo(cancel.acquireNumber()) == null) {",
             "if (false) {"),
-    A_CANCEL_DOES_NOT_END_A_HOLD("lock/LockCommands", "claims.cancelHold(at, session, hold);", ""),
+    A_CANCEL_DOES_NOT_END_A_HOLD("lock/LockCommands", "claims.cancelHold(position, session, hold);", ""),
     WAITS_OUTLIVE_THEIR_SESSION(
             "lock/Claims",
             "stopWaiting(session, claim); awaited",
@@ -74,10 +74,10 @@ public enum Mutation {
 
     A_LATCH_OPENS_EARLY("lock/StoredCommands", "if (remaining == 0) {", "if (remaining <= 1) {"),
     A_SNAPSHOT_FORGETS_PERMITS_THAT_WERE_SET(
-            "lock/LockStateMachine", "from.limits().forEach(locks.limits()::put);", ""),
+            "lock/LockStateMachine", "snapshot.limits().forEach(locks.limits()::put);", ""),
 
     A_SESSION_SURVIVES_ITS_USER(
-            "lock/SessionCommands", "end(at, sessions.ofUser(before.id()),", "end(at, List.of(),"),
+            "lock/SessionCommands", "end(position, sessions.ofUser(oldUser.id()),", "end(position, List.of(),"),
     A_SESSION_OPENS_AFTER_ITS_USER_IS_GONE(
             "lock/SessionCommands", "if (access.find(open.user()) == null) {", "if (false) {"),
 
@@ -120,7 +120,7 @@ public enum Mutation {
             "extend.token()); if (hold == null) {"),
 
     A_SET_IS_GRANTED_THOUGH_ONE_OF_ITS_LOCKS_IS_TAKEN(
-            "lock/Locks", "!isNextElsewhere(next, now.name())", "false"),
+            "lock/Locks", "!isNextElsewhere(next, current.name())", "false"),
     A_RELEASE_FREES_ONE_LOCK_OF_A_SET(
             "lock/Locks",
             "holdEnded(ended); for (LockName name : claim.names()) {",
@@ -128,12 +128,12 @@ public enum Mutation {
 
     A_SHORTEST_HOLD_ENDS_WITH_ITS_SESSION(
             "lock/Claims",
-            "for (Claim claim : session.holds()) { endHold(at, session, claim, cause);",
-            "for (Claim claim : session.holds()) { stopHolding(at, session, claim);"),
+            "for (Claim claim : session.holds()) { endHold(position, session, claim, cause);",
+            "for (Claim claim : session.holds()) { stopHolding(position, session, claim);"),
     A_DETACHED_HOLD_ENDS_AT_ONCE(
             "lock/ReservationCommands", "clockMillis + reservedMillis)", "clockMillis + 1)"),
     A_DETACHED_HOLD_IS_TAKEN_UP_AFTER_ITS_TIME(
-            "lock/ReservationCommands", "|| reserved.isExpired(claims.clockMillis())", ""),
+            "lock/ReservationCommands", "|| reservation.isExpired(claims.clockMillis())", ""),
 
     SPARE_TOKENS_OUTLIVE_A_HOLD_THAT_ENDED_IN_THE_ENTRY(
             "lock/Recalls", "null : lock.grantOf(claim)", "null : lock.oldestGrant()"),
@@ -141,10 +141,10 @@ public enum Mutation {
             "lock/LockStateMachine", " + outcomes.size();", " + 1;"),
     A_LOCK_IS_CACHED_THOUGH_OTHERS_WAIT("lock/Recalls", " && !claim.isProxy()", " && false"),
     A_SET_RECALLS_ONE_OF_ITS_LOCKS(
-            "lock/Recalls", "name : wanted)", "name : wanted.stream().limit(1).toList())"),
+            "lock/Recalls", "name : names)", "name : names.stream().limit(1).toList())"),
     A_SNAPSHOT_FORGETS_RECALLS("lock/Session", "saved.recalls().forEach(recalls::put);", ""),
     A_KEEP_ALIVE_DOES_NOT_REPEAT_A_RECALL(
-            "lock/LockStateMachine", "session.recalls().forKeepAlive(turn, pageSize)", "List.of()"),
+            "lock/LockStateMachine", "session.recalls().forKeepAlive(pageSelector, pageSize)", "List.of()"),
     A_FORCED_RELEASE_ENDS_A_CACHED_HOLD("lock/Recalls", "if (!hold.isCached()) {", "if (true) {"),
     AN_EXTENSION_OUTLASTS_A_FORCED_RELEASE(
             "lock/LockCommands", "forced.deadlineMillis()", "Long.MAX_VALUE"),

@@ -63,7 +63,7 @@ class UpstreamTest {
         Follower node = new Follower(leader.address());
         upstream =
                 new Upstream(
-                        new LeaderSession.Route(node, new Connector(loop, node, null), 10_000),
+                        new LeaderSession.Context(node, new Connector(loop, node, null), 10_000),
                         new RedisCaller("127.0.0.1", null),
                         nowNanos::get);
         // The tests begin with an open session, and after the pause between two connects.

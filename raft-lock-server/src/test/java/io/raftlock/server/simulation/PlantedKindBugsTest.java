@@ -19,10 +19,10 @@ class PlantedKindBugsTest {
 
     enum Bug {
         A_SET_IS_GRANTED_THOUGH_ONE_OF_ITS_LOCKS_IS_TAKEN(
-                "lock/Locks", "!isNextElsewhere(next, now.name())", "false"),
+                "lock/Locks", "!isNextElsewhere(next, current.name())", "false"),
         A_SET_IS_OVERTAKEN_ON_ITS_FREE_LOCKS("lock/Lock", "(waiterCount() == 0 ||", "(true ||"),
         A_SNAPSHOT_COUNTS_A_SET_ONCE_FOR_EACH_LOCK(
-                "lock/Locks", "return claim.name().equals(record);", "return true;"),
+                "lock/Locks", "return claim.name().equals(lockName);", "return true;"),
 
         A_SHORTEST_HOLD_ENDS_WITH_THE_RELEASE(
                 "lock/Grant", "minEndMillis() > clockMillis", "false"),
@@ -32,12 +32,12 @@ class PlantedKindBugsTest {
                 "clockMillis + reservedMillis"),
         ANYBODY_CAN_TAKE_UP_A_DETACHED_HOLD(
                 "lock/ReservationCommands",
-                "locks.findHold(wanted.name(), nobody, reservedToken(takeUp))",
-                "java.util.Optional.ofNullable(locks.find(wanted.name())).map(Lock::oldestGrant).filter(hold -> hold.isReservation() && hold.token() == takeUp.token()).orElse(null)"),
+                "locks.findHold(request.name(), reservationOwner, reservedToken(takeUp))",
+                "java.util.Optional.ofNullable(locks.find(request.name())).map(Lock::oldestGrant).filter(hold -> hold.isReservation() && hold.token() == takeUp.token()).orElse(null)"),
         A_RIGHT_IS_CHECKED_AGAINST_AN_OLD_STATE(
                 "lock/Access", "byId.put(user.id(), user);", "byId.putIfAbsent(user.id(), user);"),
         A_WAIT_OUTLIVES_ITS_RIGHT(
-                "lock/SessionCommands", "claims.denyWaits(at,", "if (false) claims.denyWaits(at,"),
+                "lock/SessionCommands", "claims.denyWaits(position,", "if (false) claims.denyWaits(position,"),
         A_RIGHT_FOR_SOME_LOCKS_IS_ONE_FOR_ALL(
                 "lock/User", "allows(action, lock)", "prefix() != null");
 

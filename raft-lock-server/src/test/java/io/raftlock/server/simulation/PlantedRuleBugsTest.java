@@ -41,7 +41,7 @@ class PlantedRuleBugsTest {
         A_SNAPSHOT_FORGETS_DEFERRED_GRANTS(
                 Check.EQUIVALENCE,
                 "lock/LockStateMachine",
-                "locks.deferred().addAll(from.deferred().admissions());",
+                "locks.deferred().addAll(snapshot.deferred().admissions());",
                 ""),
         A_RESTORED_LATCH_IS_EVICTED_WHILE_IT_IS_HELD(
                 Check.EQUIVALENCE, "lock/Locks", "latches.updateEvictability(lock.name());", ""),
@@ -50,7 +50,7 @@ class PlantedRuleBugsTest {
         AN_UPGRADE_OF_THE_FORMAT_LEAVES_OVERSIZED_WAITERS(
                 Check.WAITS_END, "lock/Format6Migration", "waits.refuseOversized(name);", ""),
         DEFERRED_GRANTS_ARE_FORGOTTEN(
-                Check.WAITS_END, "lock/Locks", "deferred.add(now.name());", ""),
+                Check.WAITS_END, "lock/Locks", "deferred.add(current.name());", ""),
         NOBODY_PASSES_A_SET(
                 Check.SETS, "lock/SetPassing", "return !passed.isEmpty();", "return false;"),
         A_SET_IS_PASSED_WITHOUT_END(

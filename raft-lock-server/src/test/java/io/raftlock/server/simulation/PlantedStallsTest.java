@@ -62,7 +62,7 @@ class PlantedStallsTest {
                 Load.LOST_RECALLS,
                 "a recall",
                 "net/SessionCalls",
-                "answers.repeatRecalls(from, session);",
+                "answers.repeatRecalls(connection, session);",
                 ""),
         SURPLUS_TRIES_DO_NOT_WAIT(
                 Load.TRIES_OF_CACHED_LOCKS,

@@ -107,7 +107,7 @@ final class ClusterLock implements DistributedLock {
 
     @Override
     public boolean tryLock(Duration maxWait, AcquireOptions options) throws InterruptedException {
-        long nanos = Durations.nanos(Objects.requireNonNull(maxWait, "longest"));
+        long nanos = Durations.nanos(Objects.requireNonNull(maxWait, "maxWait"));
         return acquireInterruptibly(options, spec -> calls.blocking().tryFor(spec, nanos));
     }
 
@@ -173,7 +173,7 @@ final class ClusterLock implements DistributedLock {
 
     @Override
     public Optional<LockGrant> tryAcquire(Duration maxWait, AcquireOptions options) {
-        Objects.requireNonNull(maxWait, "longest");
+        Objects.requireNonNull(maxWait, "maxWait");
         try {
             requireNotInterrupted();
             return acquireTraced(
@@ -193,7 +193,7 @@ final class ClusterLock implements DistributedLock {
     @Override
     public CompletableFuture<Optional<LockGrant>> tryAcquireAsync(
             Duration maxWait, AcquireOptions options) {
-        Objects.requireNonNull(maxWait, "longest");
+        Objects.requireNonNull(maxWait, "maxWait");
         return calls.async().tryAsync(specForGrant(options), Durations.nanos(maxWait));
     }
 
@@ -215,7 +215,7 @@ final class ClusterLock implements DistributedLock {
             Duration maxWait,
             AcquireOptions options,
             Function<? super LockGrant, ? extends CompletionStage<T>> body) {
-        Objects.requireNonNull(maxWait, "longest");
+        Objects.requireNonNull(maxWait, "maxWait");
         return ApiAccess.get().runAsync(this, maxWait, options, body, tracing().captureContext());
     }
 

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  * state.
  */
 public final class SessionKeeper
-        implements LeaderLink.Owner, ClientSession.Keeper, SessionOpener.Owner {
+        implements LeaderLink.Owner, ClientSession.Keeper, SessionOpener.Listener {
     private static final ClientLog LOG = new ClientLog(SessionKeeper.class);
 
     private final ClientContext context;

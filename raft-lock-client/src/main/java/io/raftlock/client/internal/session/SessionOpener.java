@@ -26,11 +26,11 @@ final class SessionOpener {
     private final LeaderLink link;
     private final long ttlMillis;
     private final ClientMetadata metadata;
-    private final Owner listener;
+    private final Listener listener;
     private final Backoff backoff;
 
     /** Receives the outcome of opening or attaching. */
-    interface Owner {
+    interface Listener {
         /** The session is open and attached to the connection. */
         void opened(ClientSession session, long ttlNanos);
 
@@ -44,7 +44,7 @@ final class SessionOpener {
         void expired(ClientSession session, Response.Refused refused);
     }
 
-    SessionOpener(ClientContext context, LeaderLink link, Owner listener) {
+    SessionOpener(ClientContext context, LeaderLink link, Listener listener) {
         Platform platform = context.platform();
         this.loop = context.loop();
         this.link = link;

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 
 /**
  * Runs the group's stall detection ({@link ProgressWatch}) and snapshot postponement ({@link
- * SnapshotHold}) on a dedicated thread. Any thread may read the results, and never waits for the
+ * SnapshotPostponement}) on a dedicated thread. Any thread may read the results, and never waits for the
  * engine or the state.
  */
 final class GroupProgress implements AutoCloseable {
@@ -139,7 +139,7 @@ final class GroupProgress implements AutoCloseable {
         private final Node node;
         private final EnginePositions log;
         private final Replication replication;
-        private final SnapshotHold snapshotHold = new SnapshotHold();
+        private final SnapshotPostponement postponement = new SnapshotPostponement();
 
         RunningNode(Node node, EnginePositions log, Replication replication) {
             this.node = node;
@@ -155,7 +155,7 @@ final class GroupProgress implements AutoCloseable {
             long snapshotIndex = log.snapshot();
             replication.setSnapshot(snapshotIndex);
             boolean isPostponed =
-                    snapshotHold.shouldPostpone(
+                    postponement.shouldPostpone(
                                     replication.isFollowerCatchingUp(),
                                     snapshotIndex,
                                     System.nanoTime())

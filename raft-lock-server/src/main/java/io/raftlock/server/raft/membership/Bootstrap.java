@@ -74,17 +74,17 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
         /**
          * Ask the peers again a little later.
          *
-         * @param forWhat a description of what the node is waiting for, shown to the operator
+         * @param description a description of what the node is waiting for, shown to the operator
          */
-        record Wait(String forWhat) implements Step {}
+        record Wait(String description) implements Step {}
 
         /**
          * The cluster exists, and this node is not a member yet: ask again a little later.
          *
-         * @param expectedAt the Raft address at which the cluster expects this node, or empty if it
+         * @param expectedAddress the Raft address at which the cluster expects this node, or empty if it
          *     is not expected
          */
-        record AwaitAddition(String expectedAt) implements Step {}
+        record AwaitAddition(String expectedAddress) implements Step {}
 
         /** No member answers, and this node must not bootstrap: ask again a little later. */
         record AwaitCluster() implements Step {}

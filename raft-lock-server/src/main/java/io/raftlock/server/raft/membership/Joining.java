@@ -338,7 +338,7 @@ public final class Joining {
             } else if (step instanceof Step.Wait wait) {
                 logWait(
                         "A new cluster needs all its members once: node %s waits for %s"
-                                .formatted(settings.nodeId(), wait.forWhat()));
+                                .formatted(settings.nodeId(), wait.description()));
                 pause(isStopped);
             } else if (step instanceof Step.AwaitCluster) {
                 logWait(noClusterMessage());
@@ -348,9 +348,9 @@ public final class Joining {
                         ownEnrollment,
                         ownEnrollment.withState(State.WAITING, "", ownEnrollment.members()));
                 logWait(
-                        addition.expectedAt().isEmpty()
+                        addition.expectedAddress().isEmpty()
                                 ? notAddedMessage()
-                                : pendingAdditionMessage(addition.expectedAt()));
+                                : pendingAdditionMessage(addition.expectedAddress()));
                 pause(isStopped);
             }
         }

@@ -250,7 +250,7 @@ class BootstrapTest {
         assertThat(nodes.turn("n1"))
                 .isInstanceOfSatisfying(
                         Step.Wait.class,
-                        wait -> assertThat(wait.forWhat()).contains("same \"members\"", "n2 x:1"));
+                        wait -> assertThat(wait.description()).contains("same \"members\"", "n2 x:1"));
     }
 
     /** A new node saves itself as a member before it votes. */
@@ -323,7 +323,7 @@ class BootstrapTest {
         assertThat(nodes.turn("n1"))
                 .isInstanceOfSatisfying(
                         Step.Wait.class,
-                        wait -> assertThat(wait.forWhat()).contains("n2", "cluster other"));
+                        wait -> assertThat(wait.description()).contains("n2", "cluster other"));
     }
 
     /**

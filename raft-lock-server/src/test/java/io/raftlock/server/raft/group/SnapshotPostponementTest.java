@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 
-class SnapshotHoldTest {
+class SnapshotPostponementTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
-    private final SnapshotHold hold = new SnapshotHold();
+    private final SnapshotPostponement hold = new SnapshotPostponement();
 
     @Test
     void snapshotsWaitUntilShortlyAfterTheFollowerHasCaughtUp() {
@@ -21,7 +21,7 @@ class SnapshotHoldTest {
 
     @Test
     void aFollowerThatNeverCatchesUpOnlyDelaysEachSnapshot() {
-        long longest = SnapshotHold.MAX_POSTPONEMENT.toNanos();
+        long longest = SnapshotPostponement.MAX_POSTPONEMENT.toNanos();
         assertThat(hold.shouldPostpone(true, 7, 0)).isTrue();
         assertThat(hold.shouldPostpone(true, 7, longest)).isFalse();
         assertThat(hold.shouldPostpone(true, 8, longest + SECOND)).isTrue();

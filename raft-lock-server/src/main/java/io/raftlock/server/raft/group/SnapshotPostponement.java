@@ -7,7 +7,7 @@ import java.time.Duration;
  * needs next, so on a slow link the follower would receive one snapshot after another. Owned by one
  * thread.
  */
-final class SnapshotHold {
+final class SnapshotPostponement {
     /** Bounds the growth of the log for a follower that never catches up. */
     static final Duration MAX_POSTPONEMENT = Duration.ofMinutes(15);
 
