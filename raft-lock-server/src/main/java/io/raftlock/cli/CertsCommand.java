@@ -86,6 +86,7 @@ final class CertsCommand implements Callable<Integer> {
         nodes.keySet().forEach(CertsCommand::requireFileName);
         nodes.values().forEach(CertsCommand::parseHosts);
         clients.forEach(CertsCommand::requireFileName);
+        clients.forEach(this::requireNotANode);
         if (days < 1 || days > MAX_DAYS) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -110,6 +111,15 @@ final class CertsCommand implements Callable<Integer> {
                     ExitCode.CANNOT_START,
                     "found the name \"%s\", expected 1 to 64 letters, digits, ., - or _, and not ca"
                             .formatted(name));
+        }
+    }
+
+    private void requireNotANode(String client) {
+        if (nodes.containsKey(client)) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "\"%s\" names both a node and a client, whose files would overwrite each other: rename the client"
+                            .formatted(client));
         }
     }
 

@@ -39,6 +39,16 @@ class CertsCommandTest {
         }
     }
 
+    @Test
+    void aClientWithTheNameOfANodeIsRefusedAndNothingWritten() {
+        Path out = folder.resolve("tls");
+
+        assertThat(program.run("certs", "--out", out.toString(), "n1=host", "--client", "n1"))
+                .isEqualTo(2);
+        assertThat(program.err()).contains("\"n1\" names both a node and a client");
+        assertThat(out).doesNotExist();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "a/b=host,         'found the name \"a/b\", expected 1 to 64 letters'",
