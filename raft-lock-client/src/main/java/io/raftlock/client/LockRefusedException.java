@@ -1,6 +1,6 @@
 package io.raftlock.client;
 
-/** The cluster, or the client itself, refused the call. It had no effect. */
+/** Thrown when the cluster, or the client itself, refuses a call. The call has no effect. */
 public final class LockRefusedException extends LockException {
     private final RefusalCode code;
 

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Builds the initial state of a cluster that replaces a lost one. The state has no sessions and no
- * holds other than reservations, which are holds without a session.
+ * Builds the initial state of a cluster that replaces a lost one. The state has no sessions, so its
+ * only holds are reservations, which need no session.
  *
  * <p>The state is built from a <em>copy</em> of the lost cluster's state: a backup, or the disk of
  * a surviving node. New tokens must exceed all that the lost cluster issued, including those issued

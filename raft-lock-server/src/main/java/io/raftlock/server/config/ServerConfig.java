@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  *     case
  * @param adminSecret the secret with which operators can change the cluster or read a backup; users
  *     with the right to administer do not need it
+ * @param session the range of session TTLs that clients may request
+ * @param snapshot the settings that determine when snapshots are taken
  * @param tls the TLS settings for all ports, if any
  * @param insecure whether this node is deliberately reachable by other machines without TLS
  */

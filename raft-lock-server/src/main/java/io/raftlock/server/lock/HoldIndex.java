@@ -40,7 +40,10 @@ final class HoldIndex {
     private final TreeSet<SequencedHold> byDeadline = new TreeSet<>(BY_DEADLINE);
     private long lastSequence;
 
-    /** Adds a hold as the newest, or at the position of the one that it replaces. */
+    /**
+     * Adds a hold, and returns its entry. The hold replaces {@code oldEntry} and takes its place in
+     * the grant order, or comes last if {@code oldEntry} is null.
+     */
     SequencedHold add(Grant hold, @Nullable SequencedHold oldEntry) {
         if (oldEntry == null) {
             lastSequence++;

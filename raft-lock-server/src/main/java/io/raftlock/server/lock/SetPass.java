@@ -7,12 +7,12 @@ import io.raftlock.protocol.SessionId;
  * allowed in <i>rounds</i>, separated by <i>pauses</i> that give the set a chance to be granted.
  * See {@link SetRounds}, and {@link LegacySetPasses} for the rules of log format 6.
  *
- * @param number the number of the set's acquire in its session
+ * @param number the request number of the acquire that asked for the set
  * @param roundToken the fencing token at the start of the current round, so that older holds have
  *     lower tokens; 0 during a pause
- * @param passedLocks a bit mask over the set's locks. While one of these locks is held, a request
- * for locks whose names sort after it may bypass the set. Setting the lock's bit disables this rule
- * for that lock
+ * @param passedLocks a bit mask of the set's locks that are excluded from the name-order rule.
+ *     Under that rule, a request may bypass the set if the requested locks sort after one of the
+ *     set's locks that is currently held
  * @param pauseMillis the length of the latest pause
  * @param lastPassMillis when the round or the pause began, on the cluster clock
  */

@@ -96,7 +96,10 @@ final class SessionHolds {
                 deadline);
     }
 
-    /** Registers a grant, and returns the hold for the caller. */
+    /**
+     * Registers a grant, and returns the hold to give to the caller. If the call asks for caching,
+     * the cache supplies that hold; otherwise it is {@code clusterHold} itself.
+     */
     Hold add(AcquireCall call, Hold clusterHold, Response.Grant grant) {
         if (call.spec().cacheNanos() > 0) {
             return cache.add(call, clusterHold, grant);
@@ -209,8 +212,8 @@ final class SessionHolds {
      * ended.
      */
     boolean extend(ExtendCall extend, Response.Granted answer) {
-        // The cluster grants less time than requested during a forced release, which this client
-        // may not have heard of.
+        // The cluster may grant less time than requested if the hold is being released by force,
+        // and this client may not have been notified of that release yet.
         long deadlineMillis = answer.grant().deadlineMillis();
         long grantedMillis = Math.min(extend.holdMillis(), deadlineMillis - answer.clockMillis());
         return extend.hold()

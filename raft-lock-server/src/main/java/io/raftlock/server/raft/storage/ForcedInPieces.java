@@ -13,7 +13,7 @@ import java.nio.channels.FileChannel;
 public final class ForcedInPieces extends FilterOutputStream {
     private static final int PIECE_BYTES = 2 << 20;
 
-    /** Called before each piece, and throws if the file should not grow any more. */
+    /** A check that runs before each piece is written, and throws if the file must stop growing. */
     public interface Limit {
         void check() throws IOException;
     }
