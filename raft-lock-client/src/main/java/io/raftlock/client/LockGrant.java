@@ -52,10 +52,9 @@ public interface LockGrant extends AutoCloseable {
     Duration remaining();
 
     /**
-     * Sets the hold to expire after the given time from now, replacing any earlier deadline. A hold
+     * Sets the hold to expire after the given time from now, replacing any existing deadline. A hold
      * without {@link AcquireOptions#maxHold} gets a deadline this way. Waits until the cluster
-     * confirms the new deadline or the session's lease expires, whichever comes first. Until then,
-     * the hold expires at the earlier of the two deadlines. Not interruptible; the interrupt flag
+     * confirms the new deadline or the session's lease expires, whichever comes first. Until the cluster confirms, the earlier of the old and new deadlines applies. Not interruptible; the interrupt flag
      * stays set.
      *
      * @param time counted from when the cluster handles the request; rounded up to whole
@@ -64,7 +63,7 @@ public interface LockGrant extends AutoCloseable {
      * @throws LockLostException if the hold was lost before the cluster confirmed the new deadline
      * @throws IllegalMonitorStateException if the grant was released
      * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node of the cluster
-     *     is too old; the hold is unchanged
+     *     runs a version that does not support this operation; the hold is unchanged
      */
     default void extend(Duration time) {
         throw new UnsupportedOperationException("extend");

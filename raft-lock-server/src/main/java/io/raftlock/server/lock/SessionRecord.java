@@ -7,14 +7,15 @@ import io.raftlock.protocol.SessionSecret;
 import java.util.List;
 
 /**
- * A session at one position of the log. What it holds and waits for is in the locks' records.
+ * The state of a session at one position of the log. The session's holds and waiting acquires are
+ * stored in the records of the locks, not here.
  *
- * @param user the id of the user that opened it
+ * @param user the id of the user that opened the session
  * @param lastCommand the position of the last command that came from the session
  * @param deadlineMillis the cluster time at which the TTL ends, according to a {@link
  *     Command.CheckpointTtl}; 0 without a checkpoint
  * @param answeredUpTo the request number up to which the client has acknowledged all answers
- * @param answers the answers to the requests above that number, in the order of their numbers
+ * @param answers the answers to the requests numbered above {@code answeredUpTo}, in ascending order
  */
 public record SessionRecord(
         SessionId id,

@@ -28,8 +28,8 @@ public final class LockService implements LogListener {
      * Creates the service.
      *
      * @param tickThread runs tasks in order, and calls {@link #turn} after them
-     * @param stateLimitBytes the heap size of the state at which requests that would grow it are
-     *     refused
+     * @param stateLimitBytes the limit on the heap memory that the replicated state uses; at this
+     *     limit, requests that would enlarge the state are refused
      */
     public LockService(
             NodeFacts facts,
@@ -71,6 +71,7 @@ public final class LockService implements LogListener {
      */
     public long turn(long nowNanos) {
         long waitNanos = ticker.turn(nowNanos);
+        // The front end returns true if it has more overdue work, so the next turn is due at once.
         return frontEnd.tick() ? 0 : waitNanos;
     }
 

@@ -91,8 +91,8 @@ final class LocalHolds implements Lender {
     }
 
     /**
-     * Grants the lock. Requires that no thread of this client holds it, or has lost it without
-     * noticing.
+     * Grants the lock. The caller must ensure that no thread of this client holds the lock, and
+     * that no thread has lost it without noticing.
      */
     void grant(AcquireCall call) {
         long maxHoldMillis = call.lock().maxHoldMillis();
@@ -139,7 +139,8 @@ final class LocalHolds implements Lender {
 
     /**
      * Recovers from an internal failure, which has ended all calls and timers. The holds are kept,
-     * because their threads may still be working. Unlike a session's holds, they have no lease that would keep other callers out while those threads stop.
+     * because their threads may still be working. Ending a local hold would admit the next caller
+     * at once, since there is no lease to keep that caller out until the holder has stopped.
      */
     void restart() {
         waiters.clear();

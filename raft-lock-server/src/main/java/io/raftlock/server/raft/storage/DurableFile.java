@@ -42,7 +42,7 @@ public final class DurableFile {
     }
 
     /**
-     * Forces the file's name to disk, by syncing its parent directory. On Windows, Java cannot open
+     * Makes the creation, renaming or deletion of the file durable, by syncing its parent directory. On Windows, Java cannot open
      * a directory to sync it, so a power failure there may undo a recent rename.
      */
     public static void forceName(Path file) throws IOException {
