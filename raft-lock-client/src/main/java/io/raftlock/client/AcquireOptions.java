@@ -80,7 +80,7 @@ public final class AcquireOptions {
 
     /**
      * Makes {@link RaftLockClient#takeUp} replace the {@link #minHold} of a {@link DetachedHold}
-     * with the one in these options, if any. By default, the earlier minimum hold time still applies after the lock is claimed. Other calls ignore this setting.
+     * with the one in these options, if any. By default, the detached hold's minimum hold time still applies after {@code takeUp}. Other calls ignore this setting.
      */
     public AcquireOptions replacingMinHold() {
         return with(copy -> copy.replacesMinHold = true);
@@ -135,8 +135,7 @@ public final class AcquireOptions {
 
     /**
      * Names the owner of the acquire, for cases where several grants belong to one unit of work,
-     * such as a request that passes between threads. If the owner would wait for someone who is
-     * waiting for one of its other locks, the acquire is refused with {@link RefusalCode#DEADLOCK},
+     * such as a request that passes between threads. If this owner would wait for another owner that is in turn waiting for a lock that this owner holds, the acquire is refused with {@link RefusalCode#DEADLOCK},
      * as it is for threads. If the owner already holds the lock, the acquire is refused with {@link
      * RefusalCode#ALREADY_HELD}. An owner must not wait for two locks at once. This option applies
      * only to grants, because a thread is its own owner.

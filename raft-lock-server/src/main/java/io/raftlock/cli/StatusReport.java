@@ -79,8 +79,7 @@ record StatusReport(List<NodeAnswer> answers) {
 
     /**
      * Returns the cluster's health according to the leader, or to the follower that reported the
-     * leader. Older versions do not report health; for them, the nodes that responded count as
-     * reachable. Empty if there is no leader.
+     * leader. If that node runs an older version that does not report health, the health is derived from which members responded. Empty if there is no leader.
      */
     Optional<ClusterHealth> health() {
         return leader().flatMap(

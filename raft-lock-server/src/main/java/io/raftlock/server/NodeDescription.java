@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Describes this node to clients. Slow responses are computed on dedicated threads. */
+/** Describes this node to clients. Requests for its status or the member list can be slow, so they are handled on dedicated threads. */
 final class NodeDescription implements NodeFacts, AutoCloseable {
     private static final int MAX_QUEUED_REQUESTS = 64;
     private static final long IDLE_SECONDS = 10;
@@ -209,7 +209,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
         long nowNanos = System.nanoTime();
         StateSummary newSummary = StateSummary.of(log.read(LockStateMachine::snapshot), nowNanos);
         if (cachedSummary != null && newSummary.appliedIndex() < cachedSummary.appliedIndex()) {
-            // The state is empty while a snapshot from the leader is loaded.
+            // The state is empty while a snapshot from the leader is being loaded.
             return cachedSummary;
         }
         lastSummary = newSummary;

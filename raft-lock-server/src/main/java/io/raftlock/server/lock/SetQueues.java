@@ -23,7 +23,7 @@ final class SetQueues {
 
     /**
      * Returns the lock sets that head the queues of the claim's locks. The result is empty if
-     * anything other than a lock set blocks the claim.
+     * anything other than a lock set blocks the claim, or if the search runs out of steps.
      */
     Set<Claim> setsAhead(Claim claim, WorkBudget.Search search) {
         Set<Claim> sets = new TreeSet<>(Claim.ORDER);
@@ -44,7 +44,9 @@ final class SetQueues {
     }
 
     /**
-     * Whether the set waits, directly or indirectly, for a hold whose release the claim may delay.
+     * Whether the lock set waits, directly or indirectly, for a hold that might not be released until {@code claim} is granted, such as a hold of the claim's owner.
+     *
+     * @param scope determines which requests are assumed to delay the release of a hold
      */
     boolean waitsFor(Claim set, Claim claim, WorkBudget.Search search, Scope scope) {
         return new WaitWalk(sessions, locks, search, scope).waitsFor(set, claim);

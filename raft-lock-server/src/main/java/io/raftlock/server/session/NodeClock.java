@@ -7,6 +7,8 @@ import java.util.function.LongSupplier;
  * thread.
  *
  * @param monotonic {@link System#nanoTime}, or the virtual clock of a test
+ * @param cluster the time that the leader stamps on log entries
+ * @param leader the monotonic time without the pauses of this process, used to measure session TTLs
  */
 public record NodeClock(LongSupplier monotonic, ClusterClock cluster, LeaderTime leader) {
     public NodeClock(LongSupplier monotonic) {

@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * Decides when a slow leader gives way, that is, hands leadership over to another voter. It does so
  * when its <i>delay</i> (the age of its pending work) is too long, and other voters with much
- * shorter delays form a majority. Reads no clock.
+ * shorter delays form a majority. The caller supplies the current time.
  *
- * <p>Some causes, such as low bandwidth on all links, affect whichever node leads. Each handover
+ * <p>Some causes of delay, such as low bandwidth on all links, affect whichever node leads. Each handover
  * therefore quadruples the tolerated delay on all nodes, until a leader has been healthy for a
  * while.
  */
