@@ -120,7 +120,7 @@ public final class RaftLockClient implements AutoCloseable {
         return locks.latch(Arguments.lockName(name), count);
     }
 
-    /** Claims a detached hold, as {@link #takeUp(DetachedHold, AcquireOptions)} does. */
+    /** Takes up a detached hold, as {@link #takeUp(DetachedHold, AcquireOptions)} does. */
     public Optional<LockGrant> takeUp(DetachedHold hold) {
         return takeUp(hold, AcquireOptions.defaults());
     }
@@ -225,7 +225,7 @@ public final class RaftLockClient implements AutoCloseable {
      * Asks the cluster, as {@link #describe} does, for the holders and waiters of a lock.
      *
      * @param name a valid lock name, as for {@link #lock}
-     * @return empty if there are none
+     * @return the details, or empty if the lock has neither holders nor waiters
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid,
      *     or {@link RefusalCode#INCOMPATIBLE} if a node of the cluster is too old
      * @throws ClusterUnavailableException if there is no response within the request timeout
@@ -238,8 +238,10 @@ public final class RaftLockClient implements AutoCloseable {
     /**
      * Asks the cluster, as {@link #describe} does, whether a lock is still held by the grant with
      * this token. If there are several holders, each one that {@link #details} lists has a current
-     * token. The lock may be lost a moment later. Storage that compares tokens itself is protected
-     * in that case too; this method is for storage that cannot compare them.
+     * token. 
+     *
+     * <p>The lock may be lost just after this check. Storage that compares tokens itself is safe
+     * from that race, so this method is meant for storage that cannot compare them.
      *
      * @param name a valid lock name, as for {@link #lock}
      * @param token from {@link LockGrant#token}
@@ -523,7 +525,7 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Sets the executor for listeners and the dependent stages of futures. By default, the client uses its own daemon threads, and starts another one for each callback that blocks. Their context class loader is the client's.
+         * Sets the executor for listeners and the dependent stages of futures. By default, the client uses its own daemon threads, and starts another one for each callback that blocks. The context class loader of these threads is the one that loaded the client library.
          * These threads also run tasks that the executor refuses or would run on the calling
          * thread.
          *

@@ -14,6 +14,7 @@ record NodeForGateways(ReplicatedLog log, NodeFacts facts, ClientListener client
         return log.leadership();
     }
 
+    /** Returns the client address of another member; empty for this node or an unknown member. */
     @Override
     public String addressOfOther(String memberId) {
         return facts.addressOfOther(memberId);

@@ -84,9 +84,8 @@ public final class Shutdown {
     }
 
     /**
-     * Runs {@code step} on the loop. The step must eventually complete the promise, which also
-     * completes
-     * if the client has an internal failure, since nothing is then left to wait for.
+     * Runs {@code step} on the loop. The step must eventually complete the promise. An internal
+     * failure of the client also completes the promise, since nothing is then left to wait for.
      */
     private void startWait(CallPromise<Boolean> promise, Runnable step) {
         loop.submit(promise, cause -> promise.complete(true), step);

@@ -16,6 +16,8 @@ import java.util.List;
  * @param users the users in name order
  * @param limits the permit counts of resized semaphores
  * @param locks the locks; the list may create a new record on each access
+ * @param deferred the work that earlier log entries left for later ones
+ * @param keyLimits the limits on the expiry of Redis keys
  */
 public record Snapshot(
         long appliedIndex,
@@ -52,8 +54,9 @@ public record Snapshot(
     public static final int LIFETIMES_FORMAT = 6;
 
     /**
-     * The format that added nested acquires, the rules of {@link SetRounds}, the commands for the
-     * lock history, and the versions and restore grace period of Redis keys.
+     * The format that added nested acquires, the lock set rules in {@link SetRounds}, and the
+     * commands for the lock history. It also added versions and a restore grace period for Redis
+     * keys.
      */
     public static final int NESTING_FORMAT = 7;
 

@@ -209,8 +209,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     }
 
     /**
-     * Starts ready commands and writes replies. Starting a command may complete one and reenter
-     * this method, so the recursion is turned into a loop.
+     * Starts ready commands and writes replies. A command may complete as soon as it starts, which
+     * calls this method again. Such a nested call only requests another pass of the loop.
      */
     private void advance() {
         needsAnotherPass = true;

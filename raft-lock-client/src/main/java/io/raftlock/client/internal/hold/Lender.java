@@ -3,8 +3,8 @@ package io.raftlock.client.internal.hold;
 import io.raftlock.client.LossReason;
 
 /**
- * The source that grants ("lends") a hold, and on whose lease the hold depends. This is a session
- * or, for a hold granted locally during an outage, the client itself.
+ * The source of a hold: normally a session or, for a hold granted locally during an outage, the
+ * client itself. A hold can be trusted only while the lease of its source is valid.
  */
 public interface Lender {
     /** Whether the lease is still valid, so that the holds can be trusted. Any thread. */

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * <p>The cluster keeps each answer until the client acknowledges it, and limits how many it keeps.
  * The request numbers in flight are therefore limited to a sliding window, with one <i>slot</i> per
  * number. Acquires may fill only part of the window, which leaves room for all other requests.
- * Those are called <i>urgent</i>, and are sent first.
+ * Requests other than acquires are called <i>urgent</i>, and are sent first.
  */
 public final class RequestSender {
     private static final int SLOTS = ProtocolLimits.MAX_UNANSWERED_REQUESTS;
@@ -163,7 +163,7 @@ public final class RequestSender {
         unsentAcquires.remove(call);
     }
 
-    /** Removes a command that has not been sent. */
+    /** Removes a command that has not been sent, and returns whether it was still queued. */
     public boolean withdrawUrgent(CommandCall call) {
         return unsentUrgent.remove(call);
     }

@@ -62,8 +62,9 @@ public final class ElectionBackoff implements VoteStorage.Listener {
         long allowanceMillis =
                 Math.min(MAX_ALLOWANCE_MILLIS, SAVES_PER_VOTER * (nowMillis - saveStartMillis));
         voteTimer().reset((int) Math.min(MAX_TIMEOUT_MILLIS, timeoutMillis + allowanceMillis));
-        // If this node voted for another candidate, this node must wait for the extended timeout
-        // before starting its own election. The winner's first heartbeat overwrites this timestamp.
+        // After voting for another candidate, this node must wait for the extended timeout before
+        // starting its own election. The engine measures the base timeout from this timestamp, so
+        // move it forward by the difference. The winner's first heartbeat overwrites it.
         PrivateField.of(node, "lastLeaderTimestamp").set(nowMillis + timeoutMillis - baseMillis);
     }
 

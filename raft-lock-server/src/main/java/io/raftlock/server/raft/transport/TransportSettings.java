@@ -11,6 +11,9 @@ import java.util.function.Supplier;
  * @param self this node's advertised address, which may differ from its bind address
  * @param peers returns the nodes that this one stays connected to, so that an election does not
  *     have to wait for connections. This node connects to any other node on demand
+ * @param ties breaks ties between nodes that ask for pre-votes at the same time
+ * @param formats the newest entry and snapshot format that each peer can read
+ * @param introductions identifies this node to its peers, and checks their identities
  */
 public record TransportSettings(
         Endpoint self,
