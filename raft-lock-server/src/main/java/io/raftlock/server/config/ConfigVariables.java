@@ -44,8 +44,8 @@ final class ConfigVariables {
             }
         }
         if (file != null) {
-            // The admin secret's variable must not override a file: operators export it for CLI
-            // commands, perhaps for another cluster.
+            // The admin secret's variable is ignored if there is a configuration file, because
+            // operators export the variable for CLI commands, perhaps for another cluster.
             values.remove(ConfigKeys.ADMIN_SECRET.name());
         }
     }

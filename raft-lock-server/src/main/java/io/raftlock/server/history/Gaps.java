@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The ranges of the log for which the store lacks holds, with times on the cluster clock. Gaps are
+ * The ranges of the Raft log whose holds are partly or wholly missing from the lock history. Times are on the cluster clock. Gaps are
  * merged to bound their number, so they may overstate what is missing but never understate it.
  * Owned by the history thread.
  */
@@ -76,6 +76,6 @@ final class Gaps {
     }
 
     private List<HistoryGap> ofKind(Kind kind) {
-        return byKind.computeIfAbsent(kind, none -> new ArrayList<>());
+        return byKind.computeIfAbsent(kind, absentKind -> new ArrayList<>());
     }
 }

@@ -61,8 +61,8 @@ final class Recalls {
                 }
             }
         }
-        // A client must see the recall before the grant, so that it counts every local hand-off
-        // of the lock between its callers.
+        // A client must see the recall before the grant, because its limit on hand-offs
+        // (passing the lock between its own callers) applies only once the recall has arrived.
         notices.addAll(0, recallNotices);
         tokenRequests.clear();
     }

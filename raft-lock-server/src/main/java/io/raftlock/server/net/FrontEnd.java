@@ -15,7 +15,10 @@ public final class FrontEnd {
     private final ConnectedSessions sessions;
     private final NodeClock clock;
     private final PendingFlushes flushes = new PendingFlushes();
+
+    /** The HTTP acquires that are still waiting, or whose grant no caller has fetched yet. */
     private final UncollectedAcquires uncollected;
+
     private final Answers answers;
     private final RequestRouter router;
 

@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /**
  * Opens, attaches, keeps alive and closes sessions, on the leader. Requests arrive on the event
- * loops; verdicts are delivered on the apply thread, and keep-alive results on the tick thread. In
+ * loops; the results of proposals ({@link Verdict}s) are delivered on the apply thread, and keep-alive results on the tick thread. In
  * each method, {@code connection} is the connection on which the request arrived.
  */
 final class SessionCalls {

@@ -27,7 +27,7 @@ final class Scripts {
         return upperCaseName.equals("EVAL") || upperCaseName.equals("EVALSHA");
     }
 
-    /** Returns a function that evaluates an EVAL or EVALSHA command in a branch. */
+    /** Returns a function that evaluates an EVAL or EVALSHA command along one execution path ({@link Branch}). */
     Function<Branch, Object> evaluator(List<String> words) {
         Words.requireCount(words, 3, Integer.MAX_VALUE);
         long keyCount = Words.integer(words.get(2));

@@ -46,8 +46,7 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     }
 
     /**
-     * Sets the task that completes this future. The task may run at once, more than once, and on
-     * any thread that may run user code. This method wakes waiting threads, and does not run the
+     * Sets the task that completes this future. The task must be safe to run immediately, repeatedly, and on any thread on which user code is allowed. This method wakes waiting threads, and does not run the
      * task itself.
      */
     void setCompleter(Runnable task) {

@@ -57,8 +57,8 @@ final class LeaderPoll implements LeaderElection.Observation {
      */
     void schedulePoll(long delayNanos) {
         DescribeCalls.DescribeCall<LockInfo> call = DescribeCalls.holder(name, new Query().promise);
-        // Register the call before the delay starts. A client restart discards timers, but fails
-        // registered calls, and that failure schedules the next poll.
+        // Register the call before the delay starts. If the client restarts, the timer is lost,
+        // but the registered call fails, and its failure handler schedules the next poll.
         call.begin(loop, () -> loop.schedule(() -> poll(call), delayNanos));
     }
 
