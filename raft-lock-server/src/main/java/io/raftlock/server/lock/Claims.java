@@ -76,7 +76,7 @@ final class Claims {
 
     /**
      * Returns the client whose quota covers any reservation (sessionless hold) that this session
-     * leaves behind; null before format 6.
+     * leaves behind; null if the log format is older than version 6.
      */
     @Nullable String chargedClient(Session session) {
         return rules.tracksHandovers() ? session.usage().name() : null;
@@ -174,6 +174,7 @@ final class Claims {
         return lock == null ? null : lock.firstExpired(clockMillis);
     }
 
+    /** Returns the policy that limits how long requests may bypass a waiting lock set. */
     SetRounds rounds() {
         return rounds;
     }
@@ -201,7 +202,7 @@ final class Claims {
         Recall forcedRecall = session.recalls().forcedRecall(number);
         if (forcedRecall != null) {
             session.recalls()
-                    .put(new Recall(number, hold.token(), forcedRecall.graceEndMillis(), true));
+                    .put(new Recall(number, hold.token(), forcedRecall.graceEndMillis(), /* isEnforced= */ true));
             // A late retry must not report a grant once the next owner has the lock.
             session.requests().update(number, new Outcome.Refused(ErrorCode.CANCELLED));
             // Clients of protocol version 1 receive no recalls, so tell the holder that its hold

@@ -49,7 +49,7 @@ final class LargeRequests {
 
     /**
      * Whether a waiter ahead of {@code place} has no timeout and requests more than {@code
-     * permits}.
+     * permits}. Also returns false if the search exhausts its budget before it finds one.
      */
     boolean hasUntimedAbove(int permits, long place, WorkBudget.Search search) {
         Key next = waiters.higherKey(Key.upperBound(permits));

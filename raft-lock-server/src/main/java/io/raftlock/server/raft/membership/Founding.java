@@ -34,7 +34,7 @@ public record Founding(String disk, String membershipText) {
      *
      * @param epochBase the number above which the cluster's fencing tokens start
      * @param graceMillis the length of the restore grace period
-     * @param tokenLead how far {@code epochBase} exceeds the minimum that is derived from the clock
+     * @param tokenLead how far {@code epochBase} exceeds the lowest base that a restore would choose, which depends on the current time
      */
     public static Founding of(Member member, long epochBase, long graceMillis, long tokenLead) {
         String disk = Enrollment.randomId();
