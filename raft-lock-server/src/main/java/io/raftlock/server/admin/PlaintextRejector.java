@@ -19,7 +19,7 @@ final class PlaintextRejector extends SimpleChannelInboundHandler<HttpRequest> {
                 AdminConnection.text(
                         HttpResponseStatus.BAD_REQUEST,
                         "this port accepts only HTTPS: use an https:// URL"),
-                true);
+                /* isLast= */ true);
     }
 
     @Override

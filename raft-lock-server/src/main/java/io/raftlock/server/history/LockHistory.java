@@ -47,8 +47,7 @@ public final class LockHistory implements AutoCloseable {
     private static final int MAX_SAMPLED_QUEUES = 1_000;
 
     /**
-     * The longest period that one sample of the locks' queue lengths may cover. A late sample does
-     * not show how long the queues were in the meantime.
+     * The longest period that one sample of the locks' queue lengths may cover. If a sample is taken later than this, the excess time is not counted, because the queue lengths during that time are unknown.
      */
     private static final long MAX_SAMPLE_MILLIS = 1_000;
 

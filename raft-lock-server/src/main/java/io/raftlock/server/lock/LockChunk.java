@@ -26,7 +26,7 @@ final class LockChunk {
         return locks[index];
     }
 
-    /** Copies as many of the locks after this sequence number as fit, and returns how many. */
+    /** Copies the locks whose sequence number is greater than {@code sequence}, stopping if the destination is full. Returns the number of locks copied. */
     int copyAfter(long sequence, Lock[] destination, int offset) {
         int from = 0;
         while (from < locks.length && locks[from].sequence() <= sequence) {

@@ -97,8 +97,7 @@ final class Rules {
 
     /**
      * Whether a reservation (a hold without a session) records its client and minimum hold time, in
-     * a {@link Handover}. Before format 6, it counts against no quota. Also, a hold that replaces a
-     * reservation does not inherit its minimum hold time, and cancelling that hold frees the lock.
+     * a {@link Handover}. Before format 6, a reservation counts against no quota, a hold that replaces it does not inherit its minimum hold time, and cancelling that hold frees the lock.
      */
     boolean tracksHandovers() {
         return isAtLeastFormat6();

@@ -48,6 +48,7 @@ final class Inspections {
         this.acquireTimes = acquireTimes;
     }
 
+    /** Sets the observer of the time, in nanoseconds, that a listing spends on each read of the state. */
     void setListReadObserver(LongConsumer observer) {
         listReadObserver = observer;
     }
@@ -91,7 +92,7 @@ final class Inspections {
                                             CompletableFuture::completedFuture)
                                     : CompletableFuture.completedFuture(answers.notLeader());
                     CompletableFuture<Void> unused =
-                            response.thenAccept(each -> connection.send(frame.callId(), each));
+                            response.thenAccept(result -> connection.send(frame.callId(), result));
                 };
         if (log.isLeading()) {
             log.confirmLeadership(serve);

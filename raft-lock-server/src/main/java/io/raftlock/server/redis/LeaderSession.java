@@ -87,6 +87,7 @@ final class LeaderSession {
         return link == null ? 0 : link.version();
     }
 
+    /** Whether the leader has opened the session. An open session is not necessarily attached. */
     boolean isOpen() {
         return id != null;
     }

@@ -26,7 +26,8 @@ sealed interface Role {
     record ListenerRole(LeaderListener listener) implements Role {
         private static final ClientLog LOG = new ClientLog(Campaign.class);
 
-        // Both methods catch Throwable: some languages throw undeclared checked exceptions.
+        // Calls to the listener catch Throwable, because a listener written in another JVM language
+        // may throw undeclared checked exceptions.
         @Override
         public long serve(Term term, String electionName, Loop loop) {
             try {

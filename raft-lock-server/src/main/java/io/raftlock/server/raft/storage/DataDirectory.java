@@ -51,9 +51,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns the node's membership as saved in the given directory, without changing anything;
-     * empty if
-     * the directory is new, or written by a version that did not save it.
+     * Reads the node's saved membership without modifying the directory. Returns empty if the directory is new, or was written by a version that did not save the membership.
      *
      * @throws NodeStartException if the directory belongs to another node
      */
@@ -130,7 +128,7 @@ public final class DataDirectory implements AutoCloseable {
                 failure);
     }
 
-    /** Saves what {@link #membership} returns; it is on disk when this returns. */
+    /** Saves the text that {@link #membership} parses. The text is on disk when this method returns. */
     public void saveMembership(String text) throws IOException {
         DurableFile.write(root.resolve(MEMBERSHIP), text.getBytes(StandardCharsets.UTF_8));
     }
