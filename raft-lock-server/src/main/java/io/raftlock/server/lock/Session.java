@@ -126,7 +126,7 @@ final class Session {
         return lastCommand;
     }
 
-    /** Restarts the TTL, since a command proves that the session is alive. */
+    /** Records a command and discards any TTL checkpoint, since a command proves that the session is alive. */
     void touch(LogPosition position) {
         lastCommand = position.value();
         deadlineMillis = 0;

@@ -37,10 +37,10 @@ record Listing(
      * The maximum number of holders, and of waiters, per lock in the wait graph. With this limit,
      * one lock fits in a response even if all its strings have the maximum length.
      */
-    private static final int MAX_PARTIES = 8;
+    private static final int MAX_HOLDERS_OR_WAITERS = 8;
 
     /**
-     * Returns a page of locks. The cursor includes the Raft term, because its position is valid
+     * Returns a page of locks. The cursor includes the Raft term, because a scan position is valid
      * only on the leader that issued it.
      */
     Response locks(Request.ListLocks request) {
@@ -63,7 +63,7 @@ record Listing(
         Predicate<LockName> isVisible = visibleWithPrefix(request.prefix());
         Predicate<LockSummary> addToPage = page::add;
         boolean isComplete =
-                read(inventory -> inventory.awaited(isVisible, MAX_PARTIES, addToPage));
+                read(inventory -> inventory.awaited(isVisible, MAX_HOLDERS_OR_WAITERS, addToPage));
         return new Response.Waits(clockMillis, page.items(), isComplete);
     }
 

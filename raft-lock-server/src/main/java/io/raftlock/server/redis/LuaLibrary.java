@@ -49,7 +49,7 @@ final class LuaLibrary {
     /** Calls any function but {@code unpack}, which has several results. */
     Object call(Member function, List<Object> arguments) {
         return switch (function.name()) {
-            // These are equivalent here: if a command would fail, the whole script is refused.
+            // pcall has no errors to catch: if a command would fail, the whole script is refused.
             case "redis.call", "redis.pcall" -> runCommand(arguments);
             case "redis.status_reply" ->
                     new Status(false, line(singleArgument(function, arguments)));

@@ -76,6 +76,7 @@ final class Upstreams {
         byCaller.forEach((caller, upstream) -> entries.add(Map.entry(caller, upstream)));
         try {
             for (Map.Entry<RedisCaller, Upstream> each : entries) {
+                // tick() returns false once the upstream is no longer needed.
                 if (!each.getValue().tick(nowNanos)) {
                     byCaller.remove(each.getKey(), each.getValue());
                 }

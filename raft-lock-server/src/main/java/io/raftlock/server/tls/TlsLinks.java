@@ -34,15 +34,15 @@ public final class TlsLinks {
         this.log = log;
     }
 
-    /** Adds the first handlers of a connection to the node at the given address. */
+    /** Adds TLS to the pipeline of a new connection to the given node, unless the connection must fall back to plaintext. */
     public void secure(ChannelPipeline pipeline, String host, int port) {
         String node = host + ":" + port;
         if (plaintextAddresses.contains(node)) {
             pipeline.addLast(new RetryTlsAfterClose(node));
             return;
         }
-        String name = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-        pipeline.addLast(handlerFactory.handler(pipeline.channel().alloc(), name, port));
+        String unbracketedHost = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+        pipeline.addLast(handlerFactory.handler(pipeline.channel().alloc(), unbracketedHost, port));
         pipeline.addLast(new TlsFailureHandler(node));
     }
 

@@ -95,6 +95,7 @@ public final class Commands {
                     call.promise(),
                     () -> router.keeper().asyncReleases().afterOutstanding(call, () -> send(call)));
             call.promise().await(loop, context.requestDeadline());
+            // giveUp() returns true only if the call is still unanswered, that is, it timed out.
             if (call.promise().giveUp()) {
                 throw withdraw(call) ? context.unavailable() : Errors.commandUnconfirmed(name);
             }

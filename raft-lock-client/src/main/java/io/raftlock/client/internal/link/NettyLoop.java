@@ -31,6 +31,7 @@ public final class NettyLoop implements Loop {
         eventLoop = ioThread.liveLoop();
     }
 
+    /** Returns the Netty event loop on which this client currently runs. */
     public EventLoop thread() {
         return eventLoop;
     }

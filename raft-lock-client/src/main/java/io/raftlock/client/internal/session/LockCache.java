@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A session's cached locks. Owned by the loop; any thread may call {@link #take}.
+ * A session's cached locks. Confined to the client's event loop, except that any thread may call {@link #take}.
  *
  * <p>The cluster sees a cached lock as one hold, while each local acquire begins a new <i>use</i>
  * of it. Any operation other than beginning or ending a use first evicts the lock. Eviction
@@ -85,7 +85,7 @@ public final class LockCache implements CachedLock.Owner {
     /**
      * Returns a hold from the cache, or null. Nothing is granted while the session is {@linkplain
      * Lease#suspectInNanos suspect}: like a grant from the cluster, a hold must begin with most of
-     * the lease remaining. Any thread.
+     * the lease remaining. May be called from any thread.
      */
     public @Nullable Hold take(AcquireCall call) {
         CachedLock lock = byName.get(call.name());

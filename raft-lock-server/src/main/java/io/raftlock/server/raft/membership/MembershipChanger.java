@@ -65,7 +65,7 @@ public final class MembershipChanger implements AutoCloseable {
         /** Transfers leadership to another member, if one takes over before the transfer times out. */
         void transferLeadership();
 
-        /** Starts to transfer leadership to that voter. */
+        /** Starts to transfer leadership to the given voter. */
         void transferLeadership(String memberId);
 
         /** Returns the members as this node sees them. */
@@ -82,7 +82,7 @@ public final class MembershipChanger implements AutoCloseable {
 
     // Owned by the changer's thread.
     private boolean isAdvanceScheduled;
-    private boolean isEngineBusy;
+    private boolean isVoterChangeInProgress;
 
     /**
      * The last membership whose first pending step the engine has carried out. Until the membership
@@ -288,7 +288,8 @@ public final class MembershipChanger implements AutoCloseable {
     private void advance() {
         long term = group.leaderTerm();
         Membership current = group.membership();
-        // During log replay, the state may contain outdated addresses.
+        // Skip the address check during log replay, when the state may contain outdated addresses.
+        // The check returns true if it should be repeated soon.
         if (current.isKnown()
                 && current.version() >= registry.enrollment().version()
                 && addressGuard.check(group.members(), term, System.nanoTime())) {
@@ -310,7 +311,7 @@ public final class MembershipChanger implements AutoCloseable {
         if (confirmedMembership != null && confirmedMembership.version() == current.version()) {
             // The engine has carried out the first pending step, so record that step as complete.
             propose(term, confirmedMembership.afterNext());
-        } else if (!isEngineBusy) {
+        } else if (!isVoterChangeInProgress) {
             if (current.steps().get(0) instanceof MembershipStep.Remove remove) {
                 remove(term, current, remove);
             } else {
@@ -455,7 +456,7 @@ public final class MembershipChanger implements AutoCloseable {
                 status ->
                         execute(
                                 () -> {
-                                    isEngineBusy = false;
+                                    isVoterChangeInProgress = false;
                                     if (status.isOk()) {
                                         onChangeConfirmed(term, current, member, isAddition);
                                     } else {
@@ -463,7 +464,7 @@ public final class MembershipChanger implements AutoCloseable {
                                     }
                                 });
         group.node().changePeers(new Configuration(newVoters), done);
-        isEngineBusy = true;
+        isVoterChangeInProgress = true;
     }
 
     private void onChangeConfirmed(
