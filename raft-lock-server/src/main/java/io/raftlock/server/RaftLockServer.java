@@ -207,6 +207,7 @@ public final class RaftLockServer implements AutoCloseable {
         // Open before starting the log, so that the node can report its status while it waits for
         // the other members to bootstrap.
         listener.open(frontEnd);
+        // Warn if other machines can reach this node without TLS or authentication.
         exposure.warn();
         // Include the serving threads and the memory limit in the health checks.
         group.watchService(

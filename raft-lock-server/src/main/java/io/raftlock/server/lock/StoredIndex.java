@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * Indexes all {@link StoredEntry stored entries} by name and deadline, counts them, and charges
- * them to the quotas of their clients and name prefixes. Derived from the tables that own the
+ * them to the quotas of their clients and name prefixes. The index is derived from the tables that own the
  * entries.
  */
 final class StoredIndex {
@@ -23,7 +23,7 @@ final class StoredIndex {
     /** A name has at most one entry of each kind. */
     private final TreeMap<String, List<StoredEntry>> byName = new TreeMap<>();
 
-    /** Excludes reservations, which expire like other holds. */
+    /** The entries that have a deadline, except reservations, which expire like other holds. */
     private final TreeSet<StoredEntry> byDeadline =
             new TreeSet<>(
                     Comparator.comparingLong(StoredEntry::deadlineMillis).thenComparing(BY_NAME));

@@ -135,6 +135,7 @@ final class DeferredTries {
             attempt.connection.schedule(
                     () -> {
                         attempt.proposeAction.run();
+                        // Flush the proposed command, which would otherwise wait in a batch.
                         log.appendOffered();
                     },
                     0);

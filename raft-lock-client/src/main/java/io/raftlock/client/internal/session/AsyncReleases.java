@@ -44,7 +44,7 @@ public final class AsyncReleases {
 
     private final Map<Long, List<Hold>> holdsByOwner = new HashMap<>();
 
-    /** The actions that are waiting for releases to end, keyed by their call, oldest first. */
+    /** The steps that are waiting for releases to end, keyed by their call, oldest first. */
     private final Map<Object, DeferredStep> deferredSteps = new LinkedHashMap<>();
 
     private long lastSequence;
@@ -59,7 +59,7 @@ public final class AsyncReleases {
     }
 
     /**
-     * Starts the release of a hold that its owner has ended. Any thread.
+     * Starts the release of a hold that its owner has ended. May be called from any thread.
      *
      * @param send sends the release; called on the loop
      * @return false if too many releases are outstanding

@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 
 /**
  * Runs the group's stall detection ({@link ProgressWatch}) and snapshot postponement ({@link
- * SnapshotPostponement}) on a dedicated thread. Any thread may read the results, and never waits for the
- * engine or the state.
+ * SnapshotPostponement}) on a dedicated thread. Any thread may read the results without waiting for the
+ * Raft engine or the state machine.
  */
 final class GroupProgress implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupProgress.class);

@@ -31,6 +31,7 @@ public final class SnapshotFile {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING,
                         StandardOpenOption.WRITE)) {
+            // Sync in small pieces, so that one large fsync does not delay those of the Raft log.
             SnapshotCodec.write(snapshot, new ForcedInPieces(channel, () -> {}));
             channel.force(true);
         }
