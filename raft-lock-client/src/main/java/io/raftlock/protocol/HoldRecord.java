@@ -8,7 +8,7 @@ import java.util.Locale;
  * response, they are epoch times. A time of 0 means unknown. Internal, not public API.
  *
  * @param id where the hold ended in the log, or {@link Id#OPEN}
- * @param lastToken the highest token that the holder could have; above {@code token} if the client
+ * @param lastToken the highest token that the holder could have used; greater than {@code token} if the client
  *     cached the lock
  * @param session the holder's session; 0 for a Redis key or a reservation
  * @param user the holder's user name; empty without authentication

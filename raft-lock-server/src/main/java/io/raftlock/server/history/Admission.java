@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Decides whether an ended hold is stored in the history, and in which {@link Space}. The rate
+ * Decides whether an ended hold is stored in the history, and in which {@link Space} (a partition of the history store with its own size limit). The rate
  * limits use the cluster clock, so that a node that is catching up makes the same decisions as one
  * that kept up. Owned by the history thread.
  */

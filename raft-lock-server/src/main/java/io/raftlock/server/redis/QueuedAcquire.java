@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 final class QueuedAcquire {
     private static final long MAX_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-    /** Requires that a transaction's first test, whether the key exists, is false. */
+    /** The condition that the key does not exist. It requires the transaction's first test (bit 0), which checks for the key's existence, to fail. */
     private static final Guard IF_FREE = new Guard(/* ifTrue= */ 0, /* ifFalse= */ 1);
 
     private final Upstreams upstreams;
@@ -152,8 +152,7 @@ final class QueuedAcquire {
     }
 
     /**
-     * Builds the reply to a grant. The remaining time assumes that the expiry started when the
-     * request was first sent.
+     * Builds the reply to a grant. The key's remaining time is computed conservatively, as if its TTL had started when the request to create it was first sent.
      */
     private Reply grantReply(KeyResult result, long sentNanos) {
         long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(upstreams.nanoTime() - sentNanos) + 1;

@@ -5,15 +5,15 @@ import io.raftlock.protocol.LockRequest;
 import java.util.concurrent.Executor;
 
 /**
- * Adds waits for locks to the application's traces; by default, does nothing. Implementations run
- * application code, so the loop must never call them. Exceptions from the application code are not
+ * Records each wait for a lock as a span in the application's traces. The default methods record nothing. Implementations run
+ * application code, so the client's event loop must never call them. Exceptions from the application code are not
  * propagated.
  */
 public interface ClientTracing {
     ClientTracing NONE = new ClientTracing() {};
 
     /**
-     * One wait for a lock. Any thread but the loop may end the span. Only the first call of {@link
+     * One wait for a lock. Any thread but the event loop may end the span. Only the first call of {@link
      * #end} or {@link #fail} has an effect.
      */
     interface Span {

@@ -195,8 +195,7 @@ public final class Hold {
     }
 
     /**
-     * Removes a hold that was never delivered to an owner from the metrics, undoing {@link
-     * #measure}.
+     * Removes this hold from the metrics, undoing {@link #measure}. Used for a hold that was never delivered to an owner.
      */
     public void forget() {
         metrics.held(-1);
@@ -294,7 +293,7 @@ public final class Hold {
     }
 
     /**
-     * Returns the time left until the hold ends unless the lease is renewed, or 0 if the hold has
+     * Returns the time left until the hold ends, assuming that the lease is not renewed, or 0 if the hold has
      * ended.
      */
     public long leftNanos() {
@@ -370,8 +369,7 @@ public final class Hold {
     }
 
     /**
-     * Sets a task that runs at least once when the hold is lost or a forced release begins. It runs
-     * on the loop, ahead of all callbacks, and must not block.
+     * Sets a task that runs at least once when the hold is lost or a forced release begins. The task runs on the event loop, ahead of all callbacks, and must not block. If the hold is no longer held, or a forced release has already begun, the task runs at once on the calling thread.
      */
     public void whenRevoked(Runnable watcher) {
         revocationWatcher = watcher;

@@ -89,10 +89,10 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
         /** No member answers, and this node must not bootstrap: ask again a little later. */
         record AwaitCluster() implements Step {}
 
-        /** Save this enrollment, and start. */
+        /** Save this enrollment, and start as a member of the cluster. */
         record Join(Enrollment member) implements Step {}
 
-        /** Save this enrollment, and send it to all others. */
+        /** Save this enrollment, and send it to all other nodes as an invitation. */
         record Invite(Enrollment draft) implements Step {}
 
         /**

@@ -5,7 +5,7 @@ import io.raftlock.server.raft.progress.Delay.Stage;
 import java.util.List;
 
 /**
- * Derives the age of a node's pending work from samples. An idle node has no pending work, and so
+ * Computes a node's <i>delay</i>, the age of its pending work, from samples of its log positions. An idle node has no pending work, and so
  * no delay.
  */
 final class PendingWork {
@@ -17,8 +17,7 @@ final class PendingWork {
     private final SlowCommits slowCommits = new SlowCommits();
 
     /**
-     * Measures how long a stage has had work without advancing. A long queue, as in a replay, is
-     * not a stall while it moves.
+     * Measures how long a stage has had work without advancing. A long backlog, such as during log replay, does not count as a stall as long as the stage keeps advancing.
      */
     private static final class StallTimer {
         private long stalledPosition = -1;
@@ -73,7 +72,7 @@ final class PendingWork {
         return new Delay(cause.stage(), longestMillis);
     }
 
-    /** Returns how long commits have been slow enough for requests to time out. */
+    /** Returns the length of the current period in which commits are so slow that requests time out, or 0 if commits are not slow. */
     long slowCommitPeriodMillis() {
         return slowCommits.slowPeriodMillis();
     }
