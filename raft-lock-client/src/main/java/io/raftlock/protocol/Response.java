@@ -315,7 +315,7 @@ public sealed interface Response {
         }
     }
 
-    /** The number of names for which a {@link Request.ForceDelete} deleted a latch, a resized permit count or a reservation. Since version 3. */
+    /** Answers a {@link Request.ForceDelete} with the number of names that it affected. A name counts if its latch, its reservation or the permit count of its resized semaphore was deleted. Since version 3. */
     record Deleted(int count) implements Response {}
 
     /**
@@ -384,7 +384,8 @@ public sealed interface Response {
      *
      * @param nowMillis the node's current epoch time
      * @param position the position of the last entry that the node has applied
-     * @param gaps the ranges of the log for which holds are missing, for the whole query rather than only this page
+     * @param gaps the ranges of the log whose holds are missing. The list covers the whole query,
+     *     not only this page
      * @param cursor the cursor for the next page, or {@link HoldRecord.Id#START} after the last
      * @param otherNodes the client addresses of the other members that the node can reach
      */

@@ -14,8 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Supervises a job until its last process has exited: sends lease deadlines to the {@link
- * Watchdog}, forwards signals, and kills the job if the watchdog dies. For use by one thread.
+ * Supervises a job (a command and the processes that it starts) until its last process has exited.
+ * The supervisor sends lease deadlines to the {@link Watchdog}, a separate process that enforces
+ * them even if this JVM is paused. The supervisor also forwards signals, and kills the job if the
+ * watchdog dies. For use by one thread.
  */
 final class Supervisor {
     static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -43,7 +45,8 @@ final class Supervisor {
     private boolean hasReceivedSigterm;
 
     /**
-     * When the command was first seen to have exited, on the clock of {@link Deadlines#nowCentis}.
+     * When the command was first seen to have exited, in centiseconds of {@linkplain
+     * Deadlines#nowCentis system uptime}.
      */
     private long commandEndCentis = Long.MAX_VALUE;
 
@@ -144,7 +147,8 @@ final class Supervisor {
 
     /**
      * Waits up to {@link #POLL_INTERVAL} for a signal, and forwards the signals that the job has
-     * not received.
+     * not received. A signal that was broadcast to every process has already reached the job, unless
+     * one of the job's processes has left this JVM's cgroup.
      */
     private void forwardSignals(Job job) throws IOException, InterruptedException {
         Optional<ReceivedSignal> received = control.awaitSignal(POLL_INTERVAL);

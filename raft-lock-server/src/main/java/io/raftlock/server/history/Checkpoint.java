@@ -29,7 +29,7 @@ public record Checkpoint(
     static final Checkpoint EMPTY = new Checkpoint("", 0, 0, 0, List.of(), List.of(), List.of());
 
     /**
-     * The storage used by a {@link Space}.
+     * The storage used by one partition of the store, which is called a {@link Space}.
      *
      * @param code the space's {@link Space#code}
      * @param bytes the uncompressed size of the space's keys and values

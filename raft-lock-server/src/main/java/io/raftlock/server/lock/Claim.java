@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param number the acquire's request number within its session
  * @param lock the request: which locks to acquire, in which mode and for which owner
- * @param extras the acquire options that {@code lock} has no component for
+ * @param extras additional acquire options, which are not part of a {@link LockRequest}
  */
 public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms extras) {
 
@@ -103,8 +103,8 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
     }
 
     /**
-     * Returns the request number of the hold that the calling thread acquired most recently and
-     * still had when it made this request, or 0 for none; see {@link ExtraTerm#NESTED_IN}.
+     * Returns the request number of the enclosing hold, or 0 if there is none. The enclosing hold is
+     * the newest one that the client's thread had when it made this request; see {@link ExtraTerm#NESTED_IN}.
      */
     long nestedIn() {
         return extras.get(ExtraTerm.NESTED_IN);

@@ -17,7 +17,7 @@ public record KeyLimits(
     /** The client name in the sessions of the Redis port. Part of the log format. */
     public static final String CLIENT_NAME = "redis";
 
-    /** Creates limits for format 6. */
+    /** Creates limits for log format 6, in which the restore grace period is the maximum TTL. */
     public KeyLimits(long maxTtlMillis, boolean allowsNoExpiry) {
         this(maxTtlMillis, allowsNoExpiry, maxTtlMillis, 0);
     }

@@ -27,7 +27,8 @@ public final class LocalDeadlines {
     private long offsetNanos;
 
     /**
-     * Records that the cluster clock has reached the given time, and corrects the stored offset if this shows that the offset yields deadlines that are too late.
+     * Records that the cluster clock has reached {@code clockMillis}. If the stored offset places
+     * that time in the future, the offset yields deadlines that are too late, and is corrected.
      */
     public void reached(long clockMillis, long nowNanos) {
         long maxOffsetNanos = nowNanos - clockMillis * SAFE_NANOS_PER_MILLI;

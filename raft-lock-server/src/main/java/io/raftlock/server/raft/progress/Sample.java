@@ -1,8 +1,8 @@
 package io.raftlock.server.raft.progress;
 
 /**
- * The state of a node's work at one moment. Each number is the index of the last log entry that has
- * reached the stage that its name denotes.
+ * A node's progress through its log at one moment. The four numbers are the indexes of the last
+ * entries that were appended, synced to disk, committed and applied.
  *
  * @param isLeader whether the Raft engine considers this node the leader, even if it has not notified the rest of the node yet
  * @param hasProposals whether commands are waiting for their results
