@@ -61,7 +61,9 @@ public final class ProtocolLimits {
     public static final long MAX_HOLD_MILLIS = 3_650L * 24 * 60 * 60 * 1000;
 
     /**
-     * The time allowed for a holder to stop after a forced release, before the next holder starts. This time runs from the end of the revocation grace period to the next grant. Part of the log format.
+     * The time allowed for a holder to stop after a forced release, before the next holder starts.
+     * This time runs from the end of the revocation grace period to the next grant. The value is
+     * part of the log format.
      */
     public static final long FORCED_STOP_MILLIS = 500;
 

@@ -8,7 +8,9 @@ import java.util.Collection;
 import java.util.stream.Stream;
 
 /**
- * Verifies host names with an underscore, which the JDK rejects whatever the certificate says. The host is matched only against subject alternative names of type DNS, and a wildcard must be the entire first label, followed by at least
+ * Verifies host names that contain an underscore. The JDK rejects such names regardless of the
+ * certificate. The host is matched only against subject alternative names of type DNS, and a
+ * wildcard must be the entire first label, followed by at least
  * two more labels.
  */
 final class UnderscoreHosts {

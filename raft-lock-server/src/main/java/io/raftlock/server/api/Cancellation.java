@@ -41,9 +41,9 @@ final class Cancellation {
     }
 
     /**
-     * Cancels every candidate number, in case the acquire has yet to reach the leader. Checks again
-     * afterwards, because in the meantime the acquire may arrive and an {@link Acquisition} may
-     * accept its grant.
+     * Cancels every candidate number, in case the acquire has yet to reach the leader. Then looks
+     * for live acquires again and cancels those, because in the meantime the acquire may have
+     * arrived and an {@link Acquisition} may have accepted its grant.
      */
     private CompletableFuture<Void> cancelAllInAdvance() {
         return forAll(candidateNumbers, this::cancelInAdvance)
@@ -77,9 +77,9 @@ final class Cancellation {
 
     /**
      * Cancels an acquire that may not have reached the leader yet. The cancel request uses the
-     * acquire's {@linkplain RequestNumber#spare spare number}. The cluster stores a response for
-     * each request number, so using new numbers could exceed the session's limit on stored
-     * responses.
+     * acquire's {@linkplain RequestNumber#spare spare number}, a request number that is reserved
+     * for one follow-up to the acquire. The cluster stores a response for each request number, so
+     * using new numbers could exceed the session's limit on stored responses.
      */
     private CompletableFuture<Response> cancelInAdvance(RequestNumber acquire) {
         long answeredUpTo =

@@ -76,8 +76,8 @@ public final class Founder implements AutoCloseable {
 
     /**
      * Returns the minimum restore grace period of the new cluster. If the node's current cluster is
-     * still in a restore grace period, that period counts in full, because it would have begun
-     * again at the node's next start.
+     * still in a restore grace period, the result is at least the full length of that period,
+     * because the period would have begun again at the node's next start.
      */
     public long graceMillis(Snapshot copy) throws NodeStartException {
         long unfinishedGraceMillis =

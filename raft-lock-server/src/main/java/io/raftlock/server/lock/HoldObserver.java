@@ -24,7 +24,8 @@ public interface HoldObserver {
     /**
      * Called after an entry has been applied.
      *
-     * @param previous the {@linkplain HoldReports#position position} of the state before the entry
+     * @param previousPosition the {@linkplain HoldReports#position position} of the state before
+     *     the entry
      */
-    default void entryApplied(long previous, long position, long clockMillis) {}
+    default void entryApplied(long previousPosition, long position, long clockMillis) {}
 }

@@ -21,8 +21,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class OpenConnections {
     /**
-     * How long connections stay open without a leader; longer than an election. A new connection
-     * gets the full time, so that its client learns why its commands fail.
+     * How long connections stay open while there is no leader. This is longer than an election
+     * takes. A connection opened during the outage also stays open this long, so that its client
+     * receives the errors that explain why its commands fail.
      */
     private static final long LEADERLESS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 

@@ -218,7 +218,8 @@ final class LeaderTerm {
 
     /**
      * Starts a confirmation round for all pending keep-alives, unless a round is in flight or
-     * started too recently. Returns the delay until the next call, at most {@code maxNanos}.
+     * started too recently. Returns how long the caller may wait before calling this method again,
+     * at most {@code maxNanos}.
      */
     long startRoundIfDue(long nowNanos, long maxNanos) {
         if (isRoundInFlight || !keepAlives.hasWaiting()) {

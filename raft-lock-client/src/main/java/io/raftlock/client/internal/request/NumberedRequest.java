@@ -47,8 +47,8 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         boolean hasLeader();
 
         /**
-         * Whether the call follows an async release of one of its locks that the cluster has not
-         * yet confirmed.
+         * Whether an earlier async release of one of the call's locks is still awaiting the
+         * cluster's confirmation.
          */
         boolean isBehindRelease(AcquireCall call);
     }
