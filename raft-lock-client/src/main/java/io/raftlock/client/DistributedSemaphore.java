@@ -73,9 +73,8 @@ public interface DistributedSemaphore {
     void resize(int newPermits);
 
     /**
-     * Sets the number of permits as {@link #resize(int)} does, and sets when the cluster resets it.
-     * A later resize with a lifetime replaces that deadline; one without a lifetime leaves it
-     * unchanged.
+     * Sets the number of permits as {@link #resize(int)} does, for a limited time. When the lifetime ends, the cluster undoes the resize.
+     * A later resize with a lifetime sets a new deadline; one without a lifetime leaves the deadline unchanged.
      *
      * @param newPermits from 1 to 1,000,000
      * @param lifetime counted from now; positive and at most ten years

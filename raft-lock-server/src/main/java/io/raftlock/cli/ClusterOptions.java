@@ -30,7 +30,7 @@ final class ClusterOptions {
     }
 
     /**
-     * Returns the admin secret, or an empty string for an authenticated user. Throws a {@link
+     * Returns the admin secret, or an empty string if the caller authenticates as a user instead. Throws a {@link
      * CommandException} if the secret is needed but not configured.
      */
     String adminSecret() {

@@ -70,7 +70,10 @@ final class Deadlocks {
 
     private final Locks locks;
     private final BlockedOwners blockedOwners;
+
+    /** The step budget of this search. Its {@code step()} returns false once it is used up. */
     private final WorkBudget.Search search;
+
     private final Waiter requester;
     private final LinkedHashMap<Owner, Waiter> byOwner = new LinkedHashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();

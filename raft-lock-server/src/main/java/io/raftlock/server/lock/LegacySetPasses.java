@@ -13,7 +13,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
- * The format 6 rules for letting a request bypass ("pass") a waiting lock set, kept so that old
+ * The rules of log format 6 for letting a request bypass ("pass") a waiting lock set, kept so that old
  * logs replay unchanged. Bypasses are allowed in <i>rounds</i>, separated by <i>pauses</i> that
  * give the set a chance to be granted. {@link SetPassing} has the current rules.
  */
@@ -30,7 +30,7 @@ final class LegacySetPasses {
     /**
      * Creates the rules for one state machine.
      *
-     * @param reviewScheduler receives the cluster time at which a pause ends
+     * @param reviewScheduler schedules another check of the waiters for the given cluster time, at which a pause ends
      */
     LegacySetPasses(
             Locks locks,

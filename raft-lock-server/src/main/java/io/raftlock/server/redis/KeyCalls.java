@@ -18,6 +18,9 @@ import java.util.function.IntPredicate;
  * Evaluates a key command, from a client or a script, under the key states that one {@link Branch}
  * assumes. The result is the value that a Lua script would receive, so integers are doubles and a
  * nil reply is false.
+ *
+ * <p>A name may be in use as another kind of lock, which Redis commands must not change. For such a
+ * name, {@link Branch#exists} is true but {@link Branch#isKey} is false.
  */
 final class KeyCalls {
     private static final Set<String> COMMANDS =

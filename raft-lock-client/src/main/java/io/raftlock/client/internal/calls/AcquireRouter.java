@@ -38,7 +38,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
 
     private enum Stage {
         OPEN,
-        /** Only acquires of detached holds are served, and only while a task delays closing. */
+        /** Only take-ups (acquires that take over a detached hold) are served, and only while a task delays closing. */
         DRAINING,
         /** No acquire is served. */
         CLOSING
@@ -90,7 +90,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         if (call.promise().isSettled() || localHolds.waitIfHeld(call)) {
             return;
         }
-        // Starts a session even if this call is refused, so that the next one may succeed.
+        // Starts a session even if this call is refused, so that the next call may succeed.
         ClientSession currentSession = keeper.liveSession();
         if ((outage.allowsWaiting(call) && currentSession.cache().queueLocally(call))
                 || currentSession.cache().serve(call)) {

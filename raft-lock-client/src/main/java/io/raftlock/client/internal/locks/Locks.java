@@ -50,6 +50,7 @@ public final class Locks {
 
     public DistributedSemaphore semaphore(LockName name, int permits) {
         ClusterSemaphore.checkPermits(permits);
+        // The mutex is never acquired. It only creates the handles that acquire permits.
         return new ClusterSemaphore(name, permits, calls, lock(name, LockMode.MUTEX));
     }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the engine's callbacks for a cluster's nodes on pool threads, except for the <i>send
+ * Runs the engine's callbacks on pool threads, except for the <i>send
  * task</i>, which
  * makes a replicator (the engine's sender for one follower) send a new entry. That task runs inline
  * on the appending thread, which saves waking one thread per follower. The entry goes to all

@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
  *
  * <p>The only tolerated defect is a torn last write: its record is incomplete, and nothing follows
  * it. If another record follows, the incomplete record must have been synced, and its entries may
- * have been acknowledged. The one exception comes from earlier versions, see {@link
+ * have been acknowledged. The one exception is an unsynced write that earlier raft-lock versions made; see {@link
  * #isUnsyncedTruncation}.
  *
  * <p>A write is torn if the file ends within it, or if one of its sectors is still all zeros. Such

@@ -102,7 +102,7 @@ final class OutboundCall {
     /**
      * Completes the call. Append responses are handled on the event loop, as a thread handoff would
      * cost more than handling them. All other callbacks, including all failure callbacks, may
-     * block, and so never run on the loop: see the package's threading rules.
+     * block, and so run on the callback's executor if it has one; see the package's threading rules.
      */
     void succeed(Message answer) {
         end();
