@@ -39,7 +39,8 @@ final class Routes {
      */
     CompletableFuture<FullHttpResponse> answer(
             Channel channel, FullHttpRequest request, CompletableFuture<Boolean> disconnected) {
-        // On a Basic challenge, a browser would open a dialog over the console's login form.
+        // The web console sends X-Requested-With and gets a Bearer challenge, because a Basic
+        // challenge would make the browser open its own dialog over the console's login form.
         String scheme =
                 request.headers().contains(HttpHeaderNames.X_REQUESTED_WITH) ? "Bearer" : "Basic";
         return CompletableFuture.completedFuture(request)

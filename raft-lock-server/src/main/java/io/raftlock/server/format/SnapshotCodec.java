@@ -281,7 +281,7 @@ public final class SnapshotCodec {
     private static <T> List<T> readList(int count, ElementReader<T> reader, boolean keepRecords)
             throws IOException {
         List<T> values = new ArrayList<>(keepRecords ? Math.min(count, MAX_INITIAL_CAPACITY) : 0);
-        for (int at = 0; at < count; at++) {
+        for (int i = 0; i < count; i++) {
             T value = reader.next();
             if (keepRecords) {
                 values.add(value);

@@ -18,8 +18,7 @@ final class Epoch {
     }
 
     /**
-     * Returns the token that a reservation gets in a restored cluster. It was never issued and
-     * exceeds all earlier tokens, so the reservation's old token validates as stale.
+     * Returns the token that a reservation gets in a restored cluster. This token was never issued by a grant and exceeds all earlier tokens, so validation reports the reservation's old token as stale.
      */
     static long tokenOfRestoredReservation(long base) {
         return base + 1;

@@ -98,8 +98,7 @@ final class LockChunks {
     }
 
     /**
-     * Copies the locks after this sequence number, which need not belong to an existing lock, and
-     * returns how many were copied.
+     * Copies the locks whose sequence number is greater than {@code sequence}, stopping if the destination is full. Returns the number of locks copied. The given sequence number need not belong to an existing lock.
      */
     int copyAfter(long sequence, Lock[] destination) {
         int count = 0;

@@ -5,8 +5,8 @@ import io.raftlock.protocol.LockName;
 /**
  * The permit count of a resized semaphore.
  *
- * @param client the client that first set it; empty if that was before format 6
- * @param deadlineMillis when it is deleted, on the cluster clock; 0 for never
+ * @param client the client that first resized the semaphore; empty if that was before format 6
+ * @param deadlineMillis when this limit is deleted, on the cluster clock; 0 for never
  */
 public record SemaphoreLimit(LockName name, int permits, String client, long deadlineMillis) {
 

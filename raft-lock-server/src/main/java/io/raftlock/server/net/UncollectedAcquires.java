@@ -270,6 +270,7 @@ final class UncollectedAcquires {
 
     private synchronized List<Request.CancelAcquire> dueCancels(LockStateMachine state) {
         List<Request.CancelAcquire> cancels = new ArrayList<>();
+        // For each session, the locks whose uncollected grants are being cancelled.
         Map<SessionId, Set<LockName>> blockedLocks = new TreeMap<>();
         for (int checks = 0; checks < MAX_CHECKS_PER_TURN; checks++) {
             Watch watch = firstDue();

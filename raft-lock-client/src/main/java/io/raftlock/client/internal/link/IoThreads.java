@@ -41,7 +41,7 @@ public final class IoThreads {
         return Math.max(1, Math.min(MAX_THREADS, processors / 2));
     }
 
-    /** Registers a client, and returns the thread that it is assigned. */
+    /** Registers a client, and returns the thread assigned to that client. */
     synchronized IoThread join() {
         while (threads.size() < threadCount) {
             threads.add(new IoThread());

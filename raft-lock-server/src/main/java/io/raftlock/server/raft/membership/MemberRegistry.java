@@ -279,7 +279,7 @@ public final class MemberRegistry implements Introductions {
         return Optional.ofNullable(discoveredPeer);
     }
 
-    /** Saves the invitation before it is answered; if that fails, the node is not invited. */
+    /** Accepts a valid invitation to bootstrap a cluster, and saves it before this node responds. An invitation that cannot be saved has no effect. */
     private synchronized void acceptInvitation(Introduction inviter) {
         Enrollment draft = inviter.enrollment();
         if (!mayBootstrap
