@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
  */
 final class ClockAnnouncer {
     /**
-     * How often the announcement is repeated, for followers that missed it by installing a
-     * snapshot.
+     * How often the announcement is repeated, because a follower that catches up from a snapshot
+     * does not see the announcements in the entries that it skips.
      */
     private static final long REPEAT_MILLIS = 15_000;
 

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the commands for latches and resized semaphores. Both are <i>stored</i> independently of
- * any session, and are deleted when their lifetime ends. Owned by the state machine.
+ * any session, and are deleted when their lifetime ends. A semaphore's <i>limit</i> is its total
+ * number of permits, which a resize stores as a {@link SemaphoreLimit}. Owned by the state machine.
  */
 final class StoredCommands {
     private final Locks locks;
@@ -72,7 +73,10 @@ final class StoredCommands {
 
     /**
      * Sets the total number of permits of a semaphore that is in use, and grants or refuses the
-     * affected waiters. For {@code isInherited}, see {@link LockRecord#inheritedLimit}.
+     * affected waiters.
+     *
+     * @param isInherited whether the number comes from the semaphore's oldest claim, because a resize
+     *     was undone; see {@link LockRecord#inheritedLimit}
      */
     private void setPermits(LogPosition position, LockName name, int permits, boolean isInherited) {
         Lock lock = locks.find(name);

@@ -157,6 +157,7 @@ public final class MicrometerMetrics implements ClientMetrics {
         waiting.incrementAndGet();
     }
 
+    /** Records that an acquire has finished, whether or not it obtained the lock. */
     @Override
     public void acquired(LockRequest lock, Outcome outcome, long nanos) {
         waiting.decrementAndGet();

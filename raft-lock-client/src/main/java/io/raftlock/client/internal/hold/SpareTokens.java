@@ -8,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 
 /**
- * The fencing tokens for further uses of a cached lock, in ascending order. Guarded by its {@link
- * CachedLock}.
+ * The fencing tokens with which a client reacquires a cached lock without contacting the cluster.
+ * The cluster issues them in ranges, and they are used in ascending order. Guarded by the {@link
+ * CachedLock} that owns this object.
  */
 public final class SpareTokens {
     /**
-     * The next range is requested when fewer tokens than this remain. It is half of the tokens that
+     * The next range is requested when fewer tokens than this remain. The threshold is half of the tokens that
      * one log entry provides, so the next range should arrive before the current one runs out.
      */
     private static final int RENEWAL_THRESHOLD = 2_048;

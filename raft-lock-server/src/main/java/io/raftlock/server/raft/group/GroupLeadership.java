@@ -39,6 +39,7 @@ final class GroupLeadership {
     private static final String CANDIDATE = "CANDIDATE";
 
     private final String nodeId;
+    /** The leader, as last reported by the engine. */
     private final LeaderHint hint;
     private final Proposer proposer;
     private final Supplier<@Nullable Node> node;
@@ -173,8 +174,8 @@ final class GroupLeadership {
     }
 
     /**
-     * Transfers leadership to another member if this node has it; returns false if none took it in
-     * time.
+     * Transfers leadership to another member if this node is the leader. Returns false if no member
+     * took over in time.
      */
     boolean transfer(BooleanSupplier deadlinePassed) {
         Node engine = node.get();

@@ -13,8 +13,8 @@ final class SlowCommits {
     private static final long SLOW_MILLIS = 1_400;
 
     /**
-     * How long a slow period persists unless a fast commit ends it. Longer than the pause between
-     * client retries.
+     * How long a slow period continues after the last slow sample, unless a fast commit ends the
+     * period earlier. This is longer than the pause between client retries.
      */
     private static final long LINGER_MILLIS = 15_000;
 

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
  *
  * @param state the state after the last readable entry, committed or not
  * @param lastIndex the index of the last log entry, or of the snapshot if no entry follows it
- * @param lastTerm the term at {@code lastIndex}
+ * @param lastTerm the term at {@code lastIndex} or, if an entry is missing, the last term that was
+ *     read before the gap
  * @param lastWritten when the node last wrote to its disk
  * @param damage what could not be read, for the operator
  */
