@@ -152,7 +152,7 @@ final class OptionsCodec {
     private static List<LockName> readNames(FieldReader in) throws IOException {
         int count = in.readShort();
         List<LockName> names = new ArrayList<>();
-        for (int at = 0; at < count; at++) {
+        for (int index = 0; index < count; index++) {
             names.add(in.readName());
         }
         return names;

@@ -55,10 +55,10 @@ public final class Joining {
     private long lastLogNanos;
 
     /**
-     * Reads the node's enrollment; writes nothing.
+     * Reads the node's {@link Enrollment}, its saved record of the cluster's membership. Writes nothing.
      *
      * @param onRemoved called when the node learns that it was removed from its cluster, or that
-     *     the cluster was superseded
+     *     the cluster was superseded (replaced by a restored cluster)
      * @param onWaiting called repeatedly while the node waits for other members
      */
     public Joining(GroupSettings settings, Runnable onRemoved, Runnable onWaiting)

@@ -110,6 +110,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
             return;
         }
         detector.callSent(System.nanoTime());
+        // Fault injection may drop or delay the request.
         LinkFaults.Fate fate = link.fateOfRequest(call.type());
         if (fate.lost()) {
             call.dropFrame();
