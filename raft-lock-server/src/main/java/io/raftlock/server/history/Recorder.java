@@ -163,7 +163,7 @@ final class Recorder implements AutoCloseable {
                 Kind.NOT_RECORDED, afterPosition, lastPosition, clockMillis, toMillis, 0);
     }
 
-    /** Writes what was recorded, and deletes the oldest holds of each space that is full. */
+    /** Writes the pending changes, and deletes the oldest holds of each full {@link Space} (a partition of the store with its own size limit). */
     void commit() throws IOException {
         writeBatch();
         for (Space space : Space.values()) {

@@ -248,8 +248,8 @@ final class LockCommands {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
         Recall forced = session.recalls().forcedRecall(hold.claim().number());
-        // An extension must not postpone a forced release. The deadline of that release may already
-        // have passed, because it does not end a cached hold.
+        // An extension must not postpone a forced release. The forced release's deadline may
+        // be in the past, because a cached hold does not expire when that deadline passes.
         long latestMillis =
                 forced == null ? Long.MAX_VALUE : Math.max(clockMillis, forced.deadlineMillis());
         Grant extendedHold =

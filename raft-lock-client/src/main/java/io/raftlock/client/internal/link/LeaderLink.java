@@ -79,7 +79,7 @@ public final class LeaderLink {
     private final SearchLog searchLog;
     private final CredentialsCheck credentialsCheck;
 
-    /** Nodes that did not answer in time but still may, while the search goes on. */
+    /** The attempts whose handshake is overdue. They stay open while the search continues, because their nodes may still answer. */
     private final List<Attempt> lateAttempts = new ArrayList<>();
 
     private @Nullable Attempt currentAttempt;
@@ -496,6 +496,7 @@ public final class LeaderLink {
             }
         }
 
+        /** Decides whether the next attempt should reconnect through the load balancer, in order to reach a reported leader that may be behind it. */
         private void planRedial(@Nullable Address leader) {
             redials.stop();
             if (leader == null) {

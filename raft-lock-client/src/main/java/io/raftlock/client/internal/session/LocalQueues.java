@@ -55,8 +55,7 @@ final class LocalQueues {
         @Nullable AcquireCall proxy;
 
         /**
-         * Whether the lock is known to be held. Until then, the callers may only be waiting for the
-         * response of the cluster.
+         * Whether the lock is known to be held. While this is false, the lock may be free, and the callers merely waiting for the cluster's response.
          */
         boolean isLockHeld;
 

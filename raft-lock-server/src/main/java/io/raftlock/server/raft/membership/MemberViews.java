@@ -90,8 +90,8 @@ public final class MemberViews {
     /** Returns the Raft addresses of the voters, by id. */
     public static Map<String, Endpoint> voters(ClusterView view) {
         Map<String, Endpoint> voters = new TreeMap<>();
-        for (MemberView each : view.members()) {
-            Response.Member member = each.member();
+        for (MemberView memberView : view.members()) {
+            Response.Member member = memberView.member();
             if (member.state() == MemberState.VOTER || member.state() == MemberState.LEAVING) {
                 voters.put(member.addresses().id(), Peers.endpoint(member.addresses().raft()));
             }

@@ -22,10 +22,10 @@ public final class DirectWrites {
         Path probe = directory.resolve("direct.probe");
         try {
             // The probe is closed before it is deleted, which Windows requires.
-            try (EnvOptions direct =
+            try (EnvOptions directIoOptions =
                             new EnvOptions().setUseMmapWrites(false).setUseDirectWrites(true);
                     Options options = new Options();
-                    SstFileWriter table = new SstFileWriter(direct, options)) {
+                    SstFileWriter table = new SstFileWriter(directIoOptions, options)) {
                 table.open(probe.toString());
                 table.put(new byte[1], new byte[1]);
                 table.finish();
