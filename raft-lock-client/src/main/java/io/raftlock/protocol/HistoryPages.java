@@ -49,7 +49,8 @@ public final class HistoryPages {
         holds.removeIf(hold -> hold.outcome() != HoldRecord.Outcome.HELD);
         for (HoldRecord hold : other.holds()) {
             // A query by token also returns the lock's next hold. If only the other node recorded
-            // the hold with that token, the page lacks the next hold, which may still be current.
+            // the hold with that token, the page lacks the next hold too. That hold may not have
+            // ended yet, in which case it is added here.
             if (hold.outcome() == HoldRecord.Outcome.HELD
                     && other.position() >= page.position()
                     && isNewerThanPage(hold, page)) {

@@ -102,8 +102,8 @@ final class StatusProbe implements AutoCloseable {
 
     private CompletableFuture<NodeAnswer> ask(Endpoint endpoint) {
         CompletableFuture<Response> status = askStatus(endpoint);
-        // A stalled disk can block this request. It is optional, so that a timeout does not hide
-        // the node's other responses.
+        // A stalled disk can block the Members request. Its failure is therefore ignored, so that a
+        // timeout does not hide the node's other responses.
         CompletableFuture<Optional<Members>> members =
                 askOptional(endpoint, new Request.Members(), Members.class);
         CompletableFuture<Optional<Membership>> membership =
@@ -148,7 +148,9 @@ final class StatusProbe implements AutoCloseable {
 
     /**
      * Sends a request once {@code status} has arrived, so that its TLS handshake does not delay the status request.
-     * The result is empty if the node does not support the request. If two attempts get no response, the future fails. An empty result would make a slow node look as if it ran an older version, and its health would not be checked.
+     * The result is empty if the node does not support the request. If two attempts get no
+     * response, the future fails instead, because an empty result would make a slow node look as if
+     * it ran an older version, and its health would not be checked.
      */
     private <T extends Response> CompletableFuture<Optional<T>> askDetail(
             CompletableFuture<Response> status,

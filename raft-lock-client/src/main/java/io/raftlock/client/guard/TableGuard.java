@@ -37,8 +37,8 @@ import java.util.Objects;
  * <p>The guard is safe at every isolation level. Above READ COMMITTED, a check that had to wait may
  * end with the database's serialization failure, as any write may: retry the transaction.
  *
- * <p>The table keeps a row for each lock that was ever checked. Do not use it with semaphores: the
- * guard would reject all holders but the latest.
+ * <p>The table keeps a row for each lock that was ever checked. Do not use this guard with
+ * semaphores: it would reject all holders but the latest.
  */
 public final class TableGuard {
     private static final String DEFAULT_TABLE = "raft_lock_guard";

@@ -39,7 +39,8 @@ final class ValueText {
     }
 
     /**
-     * Replaces the variables in the text of a key by their values.
+     * Expands the environment variables in {@code text}, which is the value of the given
+     * configuration key.
      *
      * @throws IllegalArgumentException if a variable is unset or malformed, or the text starts or
      *     ends with a typographic quote
@@ -71,7 +72,10 @@ final class ValueText {
         return value;
     }
 
-    /** Returns the text to quote in an error message, or the substitute if the key is a secret. */
+    /**
+     * Returns the text to quote in an error message, or the substitute if the key's value is a
+     * secret.
+     */
     static String redact(String key, String text, String substitute) {
         return key.equals(ConfigKeys.ADMIN_SECRET.name()) ? substitute : text;
     }

@@ -186,7 +186,8 @@ public final class HoldReports {
 
     /**
      * Whether the hold is a Redis key that is being released by force. A forced release clears the
-     * key's value. Unlike {@link #forcedReleases}, that evidence survives loading a snapshot.
+     * key's value. The missing value can still be detected after a snapshot is loaded, whereas
+     * {@link #forcedReleases} is not saved in snapshots.
      */
     private static boolean isRevokedKey(Grant hold) {
         Handover handover = hold.handover();

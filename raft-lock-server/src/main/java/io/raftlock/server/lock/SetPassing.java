@@ -10,8 +10,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Lets a claim bypass ("pass") the lock sets that are waiting for a lock that the claim's caller
- * holds. A <i>lock set</i> is a request for several locks at once. Owned by the state machine.
+ * Lets a claim bypass ("pass") a waiting lock set if the claim's caller holds a lock that the set
+ * needs. A <i>lock set</i> is a request for several locks at once. Owned by the state machine.
  *
  * <p>To avoid starvation, a waiting set keeps later requests from acquiring its free locks. A
  * caller that holds one of the set's locks and requests another would then wait forever, even if
@@ -150,11 +150,10 @@ final class SetPassing {
     /**
      * Returns the waiters in the claim's wait-for graph that are blocked only by sets.
      *
-     * <p>The first element is chosen pseudo-randomly from the log position, because with a fixed
-     * order the same callers could take turns bypassing the set forever. Three times out of four it
-     * is chosen among the newest
-     * waiters. Those are more likely to hold a lock, as callers that hold nothing have usually
-     * waited longer.
+     * <p>The first element is chosen pseudo-randomly, with the log position as the seed, because
+     * with a fixed order the same callers could take turns bypassing the set forever. Three times
+     * out of four, the choice is limited to the newest waiters. Their callers are more likely to
+     * hold a lock, as callers that hold nothing have usually waited longer.
      */
     private List<Claim> candidates(LogPosition position, Claim start, WorkBudget.Search search) {
         List<Claim> candidates = new ArrayList<>();

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Keeps connections from using up the file descriptors that storage and peers need. It counts what
- * the whole process has open, since ports, nodes and an embedding application share one limit. For
+ * Keeps connections from using up the file descriptors that storage and peers need. It counts the
+ * open descriptors of the whole process, since ports, nodes and an embedding application share one
+ * limit. For
  * use by any thread.
  */
 public final class FileDescriptors {

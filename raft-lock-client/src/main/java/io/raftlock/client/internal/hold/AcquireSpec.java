@@ -22,8 +22,8 @@ import java.util.Objects;
 /**
  * What to acquire, for which owner, and how.
  *
- * @param whenUnavailable what to do while the cluster is unreachable, as set in the options or else
- *     for the client
+ * @param whenUnavailable what to do while the cluster is unreachable, as set in the options or,
+ *     failing that, in the client's settings
  * @param cacheNanos how long the lock stays cached after its release, or 0
  * @param asyncRelease whether the release returns without waiting for the cluster
  * @param handOff the limit on passing the cached lock among this client's callers; {@link
@@ -75,8 +75,8 @@ public record AcquireSpec(
                 cacheNanos > 0 && values.onProgress == null
                         ? Objects.requireNonNullElse(values.handOff, settings.handOff())
                         : HandOffLimit.NONE;
-        // The hold that is used to await a latch is internal, so its loss must not be reported to
-        // the user.
+        // The hold that is used to await a latch is always released synchronously. An async release
+        // would report a lost hold to the application, but this hold is internal.
         boolean asyncRelease =
                 lock.mode().kind() != LockMode.Kind.LATCH
                         && Objects.requireNonNullElse(values.asyncRelease, settings.asyncRelease());

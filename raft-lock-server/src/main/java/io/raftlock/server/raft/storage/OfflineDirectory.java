@@ -67,7 +67,7 @@ public final class OfflineDirectory implements AutoCloseable {
             FileChannel lock = DataDirectory.lock(root);
             OfflineDirectory offlineDirectory = new OfflineDirectory(root, lock, mover, user);
             try {
-                // If the lock file was created by root, chown it to the node's user.
+                // If the superuser created the lock file, make the node's user its owner.
                 user.take(root.resolve(DataDirectory.LOCK));
                 delete(root.resolve(STAGING_DIRECTORY));
                 if (Files.exists(root.resolve(REPLACEMENT))) {
