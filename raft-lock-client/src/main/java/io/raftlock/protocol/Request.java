@@ -113,7 +113,8 @@ public sealed interface Request {
 
         @Override
         public int requiredVersion() {
-            // Only since version 3 may an acquire ask for more permits than its declared limit.
+            // A semaphore may have been resized, so an acquire can ask for more permits than the
+            // total that the client declares. Nodes accept this only since version 3.
             return lock.mode().permits() > lock.mode().limit() ? 3 : kind().version();
         }
     }
@@ -570,7 +571,7 @@ public sealed interface Request {
      */
     record ListLocksOfSession(String secret, SessionId session) implements Inspection {}
 
-    /** Tests and changes keys, for the Redis port of a node. Since version 3. */
+    /** Runs a transaction that tests and changes Redis keys. Sent by a node's Redis port. Since version 3. */
     record Transact(SessionId session, long number, long answeredUpTo, KeyTransaction transaction)
             implements Numbered {
         @Override
@@ -591,7 +592,7 @@ public sealed interface Request {
      */
     record FirstAttempt(Transact request) implements Request {}
 
-    /** Asks for the versions of keys. Since version 4. Internal, not public API. */
+    /** Asks for the {@linkplain KeyVersion versions} of Redis keys. Since version 4. Internal, not public API. */
     record ReadVersions(SessionId session, List<LockName> names) implements Request {
         public ReadVersions {
             names = List.copyOf(names);

@@ -60,8 +60,7 @@ public final class Inventory {
     }
 
     /**
-     * Copies as many of the locks after this sequence number as fit, and returns how many were
-     * copied; see {@link LockChunks#copyAfter}.
+     * Copies the locks whose sequence numbers are greater than {@code sequence} until the array is full, and returns how many were copied. Locks are numbered in the order of their creation; see {@link LockChunks#copyAfter}.
      */
     int copyAfter(long sequence, Lock[] destination) {
         return locks.copyAfter(sequence, destination);
@@ -228,7 +227,7 @@ public final class Inventory {
     }
 
     /**
-     * Offers the next sessions until the page is full, oldest first.
+     * Offers the next sessions to the page, oldest first, until the page is full.
      *
      * @param afterId the cursor from the previous call, or 0
      * @param silentMillis returns how long a session has been silent, which the state does not

@@ -33,7 +33,7 @@ public final class SessionTicker {
     private static final long MAX_EXPIRY_SUSPENSION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The longest interval, in leader time, between two checks for expired sessions. It applies
+     * The longest interval, in leader time, between two <i>reviews</i> (checks for expired sessions). It applies
      * when every tick is late, which would otherwise suspend expiry indefinitely.
      */
     private static final long MAX_REVIEW_GAP_NANOS = 10 * TICK_NANOS;
@@ -165,8 +165,7 @@ public final class SessionTicker {
     }
 
     /**
-     * Runs one turn of the {@link TickLoop}: all the work that is due. Must be called after any
-     * other method. Returns the delay until the next call in nanoseconds, at most {@link
+     * Runs one turn of the {@link TickLoop}: all the work that is due. The tick thread must call this method after it has called any other, which may have made more work due. Returns the delay until the next call in nanoseconds, at most {@link
      * #IDLE_TICK_NANOS}.
      */
     public long turn(long nowNanos) {

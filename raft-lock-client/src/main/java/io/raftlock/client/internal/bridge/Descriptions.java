@@ -91,8 +91,8 @@ public final class Descriptions {
         if (heldTokens.contains(token)) {
             return TokenStatus.CURRENT;
         }
-        // The newest of several holders may release first, so for a shared lock even a token above
-        // all listed ones is stale, provided that the list is complete.
+        // The holders of a shared lock may release it in any order. If all of them are listed, any
+        // other token is therefore stale, even if it is greater than all the listed tokens.
         boolean isShared = lock.permits() > 1 || lock.holderCount() > 1;
         boolean isStale =
                 heldTokens.isEmpty()

@@ -1,5 +1,5 @@
 /**
- * The session: opens it, keeps it alive, watches its lease, and tracks what it waits for and holds.
+ * Classes that open the client's session, keep it alive, monitor its lease, and track its pending acquires and holds.
  */
 @NullMarked
 package io.raftlock.client.internal.session;

@@ -17,8 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Watches the age of a node's pending work, makes a leader that is stuck give way (yield
- * leadership), and exchanges reports with the other nodes. Owned by a thread that does none of the
- * watched work, and never waits for a lock that the work needs. Any thread may read the results.
+ * leadership), and exchanges reports with the other nodes. Owned by a thread that neither does any of the watched work nor waits for a lock that the work needs, so that a stall cannot block the watch itself. Any thread may read the results.
  */
 public final class ProgressWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressWatch.class);
