@@ -169,7 +169,7 @@ final class ReleaseCommand extends LeaderCommand {
     }
 
     /**
-     * Ends holds that the leader did not list because the lock has too many holders. The forced release gives each of these holds a deadline, since clients never cache them. A hold may outlast its deadline, because it ends only when the cluster commits its expiry.
+     * Ends holds that the leader did not list because the lock has too many holders. The forced release gives each of these holds a deadline, because only a cached hold is exempt, and a lock with several holders cannot be cached. A hold may outlast its deadline, because it ends only when the cluster commits its expiry.
      */
     private int releaseUnlisted(
             LeaderCalls leader, Request.ForceRelease request, LockView initialView)

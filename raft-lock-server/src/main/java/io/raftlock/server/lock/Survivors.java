@@ -32,7 +32,7 @@ public final class Survivors {
     }
 
     /**
-     * Returns the latches, except those that an older format stored merely because they were read.
+     * Returns the latches that have been counted down. A backup in an older format may also contain latches that were only read; those are omitted.
      */
     public List<LatchRecord> latches() {
         return backup.latches().stream()

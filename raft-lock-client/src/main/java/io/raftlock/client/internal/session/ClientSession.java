@@ -32,6 +32,9 @@ import java.util.random.RandomGenerator;
  * One session of a client: its requests, waiting acquires and holds. An instance exists before the
  * cluster has opened the session, and is not reused after the session ends. Owned by the loop; any
  * thread may read its lease.
+ *
+ * <p>The session is the {@link Lender}, or source, of its holds: they can be trusted only while its
+ * lease is valid.
  */
 public final class ClientSession implements Lender, NumberedRequest.Session {
     private final Loop loop;
@@ -122,7 +125,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return secret;
     }
 
-    /** Returns the id, or empty until the cluster has opened the session. Any thread. */
+    /** Returns the id, or empty until the cluster has opened the session. May be called from any thread. */
     public Optional<SessionId> id() {
         return Optional.ofNullable(openState).map(OpenState::id);
     }
@@ -149,7 +152,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return Objects.requireNonNullElse(endReason(), LossReason.LEASE_RAN_OUT);
     }
 
-    /** Returns why the session ended, or null. Any thread. */
+    /** Returns why the session ended, or null. May be called from any thread. */
     @Nullable LossReason endReason() {
         LossReason reason = endReason;
         return reason == null && generation.hasFailed() ? LossReason.SESSION_EXPIRED : reason;
@@ -157,7 +160,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
 
     /**
      * Returns how the cluster explained the end of the session, if the session ended for the given
-     * reason, and otherwise an empty string. Any thread.
+     * reason, and otherwise an empty string. May be called from any thread.
      */
     @Override
     public String explanation(LossReason reason) {
@@ -208,6 +211,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     /** Binds a call that waits in {@link LocalQueues} to this session, without sending it. */
     void joinLocally(AcquireCall call) {
         call.join(this);
+        // Order the acquire after the asynchronous releases that are still outstanding.
         call.follow(asyncReleases.latestSequence(), /* asTry= */ false);
     }
 
@@ -215,7 +219,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return sender.isAttached();
     }
 
-    /** Returns the session's lock cache. Any thread. */
+    /** Returns the session's lock cache. May be called from any thread. */
     public LockCache cache() {
         return holds.cache();
     }
@@ -286,7 +290,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return acquires.nextNumbersToPoll();
     }
 
-    /** Returns the numbers of all acquires that wait in the cluster, and of {@link LapsedHolds}. */
+    /** Returns the request numbers of all acquires that wait in the cluster, and of the {@linkplain LapsedHolds holds that have expired locally} but may still exist there. */
     List<Long> allNumbersToPoll() {
         return acquires.allNumbersToPoll();
     }

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Lets a JRaft node's election timeouts end early. The engine has no API for that: its {@code
- * TimeoutNow} skips the pre-vote. Nothing here does more than the engine's own timers or its
- * shutdown would do. Thread-safe; methods may block.
+ * Triggers a JRaft node's election timeouts early, using reflection. The engine's own {@code
+ * TimeoutNow} request is unsuitable, because it skips the pre-vote. This class causes only state
+ * changes that the engine's timers or its shutdown could also cause. Thread-safe; methods may block.
  */
 public final class EngineElections implements ElectionControl {
     private final Node node;

@@ -251,6 +251,7 @@ final class NettyRpcClient implements RpcClient {
             // responds. The candidate's own timer still limits the election.
             links(endpoint).call(vote, callback, ElectionBackoff.MAX_TIMEOUT_MILLIS);
         } else if (settings.ties().mayRequest(vote)) {
+            // To avoid a split vote, a node requests pre-votes only if it has not just granted one.
             links(endpoint).call(vote, callback, timeoutMillis);
         } else {
             throw new RemotingException("another node is running for election");
