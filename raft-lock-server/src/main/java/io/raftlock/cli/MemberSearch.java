@@ -34,6 +34,7 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
         long startNanos = System.nanoTime();
         while (true) {
             StatusReport report = probe.ask(endpoints);
+            // A split means that the nodes belong to different clusters.
             if (report.split().isPresent()) {
                 throw new CommandException(ExitCode.CANNOT_START, report.split().get().text());
             }

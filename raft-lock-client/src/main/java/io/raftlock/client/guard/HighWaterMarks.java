@@ -14,8 +14,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Remembers the highest token of each lock, its <em>mark</em>, in memory, for a service that
- * receives a token with each request. Safe for use by several threads.
+ * Rejects stale fencing tokens in a service that receives a token with each request. The highest
+ * token seen for each lock, called the lock's <em>mark</em>, is kept in memory. Safe for use by several threads.
  *
  * <pre>{@code
  * long balance = marks.call(read.lockName(), read.token(), () -> load(read));
@@ -33,7 +33,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * is therefore never accepted. A valid token can be rejected, but only if its lock has no mark,
  * because the lock is new to this instance or its mark has been forgotten. The token's holder must
  * then acquire the lock from
- * the cluster again. If its client caches the lock, it must first return the lock to the cluster,
+ * the cluster again. If the holder's client caches the lock, the holder must first return it to the cluster
  * by using it once with a {@code cacheFor} of zero.
  *
  * <p>Use one instance per cluster, because tokens of different clusters cannot be compared.

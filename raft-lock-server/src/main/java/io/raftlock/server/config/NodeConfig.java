@@ -138,8 +138,8 @@ public final class NodeConfig {
     }
 
     private boolean hasDefaultValue(ConfigKey<?> key) {
-        // A ServerConfig has no Redis port, so redis.max-ttl would limit no keys. But it also
-        // sets the restore grace period, so compare that period instead.
+        // A ServerConfig has no Redis port, so redis.max-ttl would limit no keys. But that
+        // setting also determines the restore grace period, so compare the period instead.
         return key.name().equals(ConfigKeys.REDIS_MAX_TTL.name())
                 ? redisRestoreGrace().equals(DEFAULT_REDIS_RESTORE_GRACE)
                 : get(key).equals(key.defaultValue());

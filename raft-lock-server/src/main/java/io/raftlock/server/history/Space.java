@@ -3,7 +3,7 @@ package io.raftlock.server.history;
 import io.raftlock.protocol.HistoryGap;
 
 /**
- * A partition of the store with its own size limit, so that one class of holds cannot evict
+ * A partition of the history store with its own size limit, so that one class of holds cannot evict
  * another.
  */
 enum Space {

@@ -41,7 +41,7 @@ public final class LockScan {
 
     private final Map<SessionId, ClientMetadata> clients = new LinkedHashMap<>();
 
-    /** The other locks as of the second read; empty for those that no longer existed. */
+    /** The summaries made in the second read, for the locks that are mutable or whose holder has no open session. A summary is empty if its lock no longer existed. */
     private final Map<Lock, Optional<LockSummary>> rereadSummaries = new LinkedHashMap<>();
 
     private LockScan(long startCursor) {
@@ -58,7 +58,7 @@ public final class LockScan {
         LockScan scan = new LockScan(startCursor);
         stateReader.accept(inventory -> scan.count = inventory.copyAfter(startCursor, scan.locks));
         scan.classify();
-        stateReader.accept(scan::complete);
+        stateReader.accept(scan::secondRead);
         return scan;
     }
 
@@ -75,7 +75,7 @@ public final class LockScan {
         }
     }
 
-    private void complete(Inventory inventory) {
+    private void secondRead(Inventory inventory) {
         for (Map.Entry<SessionId, List<Lock>> holder : bySession.entrySet()) {
             ClientMetadata client = inventory.clientOf(holder.getKey());
             if (client == null) {

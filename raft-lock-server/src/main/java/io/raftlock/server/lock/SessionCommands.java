@@ -134,8 +134,8 @@ final class SessionCommands {
     }
 
     /**
-     * Applies a user change. Every session must have a valid user, so removing a user or renewing
-     * its secret ends the user's sessions.
+     * Applies a user change. Removing a user or renewing its secret invalidates the user's id, and
+     * therefore ends the user's sessions: every session must have a valid user.
      */
     Outcome changeUser(LogPosition position, Command.ChangeUser command) {
         UserChange change = command.change();

@@ -14,7 +14,7 @@ public interface LeaderLog {
      * verdict is delivered exactly once, on the apply thread or a thread of the Raft engine, so the
      * callback must not block.
      */
-    void propose(long term, Command command, Consumer<Verdict> verdict);
+    void propose(long term, Command command, Consumer<Verdict> onVerdict);
 
     /**
      * Asks a majority to confirm that this node is still the leader, using messages sent after this

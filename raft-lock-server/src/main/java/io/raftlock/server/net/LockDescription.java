@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
 /** Describes a lock's holders and waiters to clients. */
 final class LockDescription {
     /** An upper bound on the number of holders, or waiters, that fit in a response. */
-    private static final int MAX_PARTIES = 512;
+    private static final int MAX_HOLDERS_OR_WAITERS = 512;
 
     private final LockStateMachine state;
 
@@ -43,7 +43,7 @@ final class LockDescription {
     Response details(LockName name, long clockMillis, ToLongFunction<Claim> waitingSinceMillis) {
         Inventory inventory = state.inventory().withWaitTimes(waitingSinceMillis);
         return inventory
-                .lock(name, MAX_PARTIES)
+                .lock(name, MAX_HOLDERS_OR_WAITERS)
                 .<Response>map(
                         lock ->
                                 new Response.LockDetails(

@@ -62,6 +62,7 @@ public final class TlsPort {
         return allowsPlaintext;
     }
 
+    /** Logs that the caller's connection was refused. */
     void refused(Channel caller, String reason) {
         log.refused(name, caller, reason);
     }

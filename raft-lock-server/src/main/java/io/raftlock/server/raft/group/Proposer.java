@@ -62,10 +62,10 @@ final class Proposer {
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final AtomicInteger entriesInFlight = new AtomicInteger();
 
-    /** Number of commands in settled entries that the pacing does not know of yet. */
+    /** The number of settled commands that have not yet been reported to {@link #pacing}. */
     private final AtomicInteger settledCommands = new AtomicInteger();
 
-    /** How long the entry that was settled last was in flight. */
+    /** The time from proposal to settlement of the most recently settled entry. */
     private volatile long lastCommitNanos;
 
     private final AtomicInteger outstanding = new AtomicInteger();
@@ -88,8 +88,8 @@ final class Proposer {
     private volatile boolean hasStoppedAppending;
 
     /**
-     * Fires when a batch that the pacing has delayed becomes due. Polling every 2 ms instead would
-     * delay entries by up to 2 ms.
+     * Fires when a batch that the pacing has delayed becomes due. Polling instead would
+     * delay entries by up to one polling interval.
      */
     private final Alarm alarm = new Alarm(this::appendOffered, "raft-proposer");
 
@@ -124,7 +124,7 @@ final class Proposer {
     }
 
     /**
-     * Starts to append what is proposed.
+     * Starts appending proposed commands to the log.
      *
      * @param clock the cluster clock, read once for each entry, by one thread at a time
      */
@@ -240,7 +240,7 @@ final class Proposer {
     // -- the thread that appends
 
     /**
-     * Appends what is due, or leaves that to the thread that is appending already. May be called
+     * Appends the batches that are due, or leaves them to a thread that is already appending. May be called
      * from any thread.
      */
     void appendOffered() {
