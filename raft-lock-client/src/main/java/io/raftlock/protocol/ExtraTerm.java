@@ -19,7 +19,7 @@ public enum ExtraTerm {
 
     /**
      * The request number of the enclosing acquire: the calling thread's most recent acquire whose
-     * lock it still holds. This hint lets the new acquire bypass lock sets that are waiting for a lock that the thread holds. Since version 4.
+     * lock it still holds. This hint lets the new acquire bypass lock sets that are waiting for a lock that the thread holds. Added in protocol version 4.
      */
     NESTED_IN(129, 7);
 

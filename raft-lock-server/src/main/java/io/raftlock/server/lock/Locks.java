@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * The table of locks that are held or awaited; other locks take no memory. A lock keeps its
  * position in the table's order when it passes to a waiter.
  *
- * <p>Chunks, locks and queues are shared with snapshots. Once a snapshot refers to one, it is
- * replaced rather than modified.
+ * <p>Locks, their queues and the {@linkplain LockChunks chunks} that store them are shared with
+ * snapshots. Once a snapshot refers to such an object, the object is replaced rather than modified.
  */
 final class Locks {
     private final LinkedHashMap<LockName, Lock> byName = new LinkedHashMap<>();
@@ -80,7 +80,7 @@ final class Locks {
         totals.prefixes().track(prefix, byName.values(), totals.stored());
     }
 
-    /** See {@link LockChunks#copyAfter}. */
+    /** Copies as many of the locks after the given sequence number as fit, and returns their count. */
     int copyAfter(long sequence, Lock[] destination) {
         return inOrder.copyAfter(sequence, destination);
     }
@@ -166,12 +166,12 @@ final class Locks {
         return hold != null && hold.token() == token ? hold : null;
     }
 
-    /** Returns the claim's hold, or null if it waits. */
+    /** Returns the claim's hold, or null if the claim is still waiting. */
     @Nullable Grant grantOf(Claim claim) {
         return get(claim.name()).grantOf(claim);
     }
 
-    /** Returns an equal request that reuses the name instance of the lock, if it is in use. */
+    /** Returns an equal request that shares its {@link LockName} instance with the lock in the table, or the request itself if the table has no such lock. */
     LockRequest withCanonicalName(LockRequest request) {
         Lock lock = byName.get(request.name());
         return lock == null
@@ -337,7 +337,7 @@ final class Locks {
         }
     }
 
-    /** Grants the lock to the waiters that can hold it now, if it is in use. */
+    /** Grants the lock to the waiters that can hold it now. Does nothing if the lock is not in the table. */
     void admit(LockName name, Admission admission) {
         Lock lock = byName.get(name);
         if (lock != null) {
@@ -346,8 +346,11 @@ final class Locks {
     }
 
     /**
-     * Grants the lock to as many waiters of {@code newVersion} as possible, and stores the result in place of
-     * {@code oldVersion}. Removes the lock if it is no longer in use.
+     * Grants a lock to as many of its waiters as possible, and stores the result in the table.
+     * Removes the lock if it is no longer in use.
+     *
+     * @param oldVersion the lock as it is currently stored in the table
+     * @param newVersion the same lock after the caller's change, if any
      */
     private void admitAndStore(Lock oldVersion, Lock newVersion, Admission admission) {
         Lock current = newVersion;

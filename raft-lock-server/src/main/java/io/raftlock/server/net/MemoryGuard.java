@@ -54,7 +54,7 @@ final class MemoryGuard {
     }
 
     /**
-     * Records the state's footprint. Must be called inside a read of the state, after each change.
+     * Records the state's footprint. Must be called after each change to the state, from within {@link ReplicatedLog#read}.
      */
     void observe(LockStateMachine state) {
         baseBytes = state.footprintBytes() - completedBytes.sum();
@@ -62,7 +62,8 @@ final class MemoryGuard {
 
     /**
      * Passes the command to {@link ReplicatedLog#offer} if there is room for it. Otherwise the
-     * callback may run immediately, on the calling thread. If a command with a request number is refused, the refusal is recorded in the log, so that a delayed attempt cannot take effect; see {@link Refusals}.
+     * command is refused or the client is told to retry, and the callback may run immediately, on
+     * the calling thread. If a command with a request number is refused, the refusal is recorded in the log, so that a delayed attempt cannot take effect; see {@link Refusals}.
      */
     void offer(Command command, Consumer<Verdict> callback) {
         long bytes = maxBytesAdded(command);

@@ -225,6 +225,7 @@ final class LuaWalk {
         return switch (name) {
             case "KEYS" -> keys;
             case "ARGV" -> arguments;
+            // Any other global must name a library function or table, or the script is refused.
             default -> new Member(name);
         };
     }

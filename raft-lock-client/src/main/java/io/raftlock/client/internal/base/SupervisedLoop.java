@@ -173,7 +173,8 @@ public final class SupervisedLoop implements Loop {
         try {
             // Throws OutOfMemoryError, which postpones the restart, if the heap is still full.
             byte[] unused = new byte[HEADROOM_BYTES];
-            // Calls from now on, such as those of woken callers, belong to the next generation.
+            // Fail only the calls that are pending now. Later calls, such as a retry by a caller
+            // that this failure wakes, belong to the next generation.
             List<AwaitedCalls.Entry> calls = awaitedCalls.all();
             currentGeneration = new Generation();
             Throwable restartFailure = tryRestart(cause);

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 /**
  * Avoids split votes by letting one node go first when several lose their leader at the same
  * moment. Otherwise all would vote for themselves, and the cluster would have no leader for another
- * election timeout. This node always yields to a node with a more up-to-date log, which would never
- * vote for it.
+ * election timeout. This node always yields to a node with a more up-to-date log, because that
+ * node would never vote for this one.
  *
  * <p>This class only denies pre-votes, which ask whether an election could succeed, and are not
  * binding: denying one can delay an election, but never leads to two leaders. Thread-safe.
@@ -32,9 +32,9 @@ final class PreVoteTies {
     private final AtomicReference<Activity> lastActivity;
 
     /**
-     * Creates the object that a node's client and server share.
+     * Creates the instance that a node's RPC client and RPC server share.
      *
-     * @param self the address in this node's requests
+     * @param self this node's address, as it appears in the node's own vote requests
      */
     PreVoteTies(String self, LongSupplier nanoTime) {
         this.self = self;
