@@ -7,8 +7,8 @@ import java.time.Duration;
 
 /**
  * The times at which a job gets SIGTERM and SIGKILL unless its lease is renewed, in hundredths of a
- * second since boot. They are absolute, so a delay in sending them to the {@link Watchdog} cannot
- * postpone them.
+ * second since boot. The times are absolute, so a delay in sending them to the {@link Watchdog}
+ * cannot postpone the signals.
  */
 record Deadlines(long termCentis, long killCentis) {
     private static final Path UPTIME = Path.of("/proc/uptime");

@@ -28,7 +28,7 @@ final class Format6Migration {
                 // Older formats could evict a latch that had reached zero while its lock was still
                 // held, which left the lock with permits. Remove those permits, so that new
                 // requests wait until the latch reaches zero again.
-                locks.resize(name, 0, false);
+                locks.resize(name, /* permits= */ 0, /* isInherited= */ false);
             }
         }
     }

@@ -98,6 +98,8 @@ public final class LockStateMachine {
 
     private void restore(LockRecord saved) {
         locks.restore(saved);
+        // A lock set appears in the record of each of its locks, but must be added to its session
+        // only once, so it is counted only under its first lock.
         for (Grant hold : saved.holds()) {
             if (!hold.isReservation() && Locks.isCountedUnder(hold.claim(), saved.name())) {
                 sessions.get(hold.claim().session()).addHold(hold.claim());

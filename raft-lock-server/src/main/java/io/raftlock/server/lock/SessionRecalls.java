@@ -78,7 +78,7 @@ final class SessionRecalls {
      * Returns the recalls to tell the client about in a keep-alive response.
      *
      * @param pageSelector selects the page, modulo the number of pages, if the pending recalls do
-     *     not fit into one
+     *     not fit into one response
      */
     List<Recall> forKeepAlive(long pageSelector, long pageSize) {
         if (pendingRecalls.isEmpty() && enforcedRecalls.isEmpty()) {

@@ -40,6 +40,7 @@ final class LockRequests {
     private final CommonFormat format;
     private final Permissions permissions;
     private final ClientQuotas quotas;
+    /** Offers commands to the log if the state has room for what they add. */
     private final MemoryGuard memory;
     private final DeferredTries deferredTries;
     private final Answers answers;
@@ -115,6 +116,7 @@ final class LockRequests {
         Command.Numbered command = withoutUnsupportedOptions(connection, Command.of(request));
         Response.Refused refusal = format.refusalIfUnsupported(command);
         if (refusal != null && refusal.code() == ErrorCode.BUSY) {
+            // The leader may not know all members' formats yet, so this refusal is not final.
             connection.send(callId, refusal);
         } else if (refusal != null) {
             refuse(connection, callId, command, refusal);

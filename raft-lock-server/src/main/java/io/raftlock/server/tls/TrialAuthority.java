@@ -57,7 +57,7 @@ public final class TrialAuthority {
     }
 
     /** Generates a new CA. */
-    public static TrialAuthority create(Instant from, Instant until) {
+    public static TrialAuthority create(Instant notBefore, Instant notAfter) {
         KeyPair keys = newKeys();
         X500Principal name = principal(COMMON_NAME);
         byte[] extensions =
@@ -69,7 +69,7 @@ public final class TrialAuthority {
                         // Subject key identifier.
                         extension("2.5.29.14", false, Der.octets(keyIdentifier(keys.getPublic()))));
         X509Certificate certificate =
-                sign(name, name, keys.getPublic(), from, until, extensions, keys.getPrivate());
+                sign(name, name, keys.getPublic(), notBefore, notAfter, extensions, keys.getPrivate());
         return new TrialAuthority(new Identity(keys.getPrivate(), List.of(certificate)));
     }
 
@@ -83,15 +83,15 @@ public final class TrialAuthority {
      *
      * @param hosts names and addresses under which others connect to it
      */
-    public Identity node(String id, List<String> hosts, Instant from, Instant until) {
+    public Identity node(String id, List<String> hosts, Instant notBefore, Instant notAfter) {
         byte[][] names = hosts.stream().map(TrialAuthority::alternativeName).toArray(byte[][]::new);
         return issue(
                 id,
                 SERVER_AUTH_OID,
                 // Subject alternative names.
                 extension("2.5.29.17", false, Der.sequence(names)),
-                from,
-                until);
+                notBefore,
+                notAfter);
     }
 
     /** Encodes the host as a DNS name (tag 2) or an IP address (tag 7). */
@@ -103,12 +103,12 @@ public final class TrialAuthority {
     }
 
     /** Generates a key and a certificate for a client. */
-    public Identity client(String user, Instant from, Instant until) {
-        return issue(user, CLIENT_AUTH_OID, new byte[0], from, until);
+    public Identity client(String user, Instant notBefore, Instant notAfter) {
+        return issue(user, CLIENT_AUTH_OID, new byte[0], notBefore, notAfter);
     }
 
     private Identity issue(
-            String commonName, String usageOid, byte[] altNamesExtension, Instant from, Instant until) {
+            String commonName, String usageOid, byte[] altNamesExtension, Instant notBefore, Instant notAfter) {
         KeyPair keys = newKeys();
         X509Certificate authority = caIdentity.chain().get(0);
         byte[] extensions =
@@ -131,8 +131,8 @@ public final class TrialAuthority {
                                 authority.getSubjectX500Principal(),
                                 principal(commonName),
                                 keys.getPublic(),
-                                from,
-                                until,
+                                notBefore,
+                                notAfter,
                                 extensions,
                                 caIdentity.key())));
     }
@@ -152,8 +152,8 @@ public final class TrialAuthority {
             X500Principal issuer,
             X500Principal subject,
             PublicKey key,
-            Instant from,
-            Instant until,
+            Instant notBefore,
+            Instant notAfter,
             byte[] extensions,
             PrivateKey signingKey) {
         byte[] content =
@@ -162,7 +162,7 @@ public final class TrialAuthority {
                         Der.integer(new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE)),
                         ECDSA_WITH_SHA256,
                         issuer.getEncoded(),
-                        Der.sequence(Der.time(from), Der.time(until)),
+                        Der.sequence(Der.time(notBefore), Der.time(notAfter)),
                         subject.getEncoded(),
                         key.getEncoded(),
                         Der.contextSequence(3, extensions));

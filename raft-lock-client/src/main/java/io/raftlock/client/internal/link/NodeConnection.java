@@ -259,8 +259,8 @@ final class NodeConnection implements Transport.Listener {
     }
 
     /**
-     * Whether the request also asks for the member list. Keep-alives cover clients with a session,
-     * and queries cover those without one.
+     * Whether the request also asks for the member list. A client with a session asks in its
+     * keep-alives, and a client without one asks in its lock queries.
      */
     private boolean asksForMembers(Request request) {
         return conversation.version() >= FIRST_VERSION_WITH_OPTIONAL_FIELDS

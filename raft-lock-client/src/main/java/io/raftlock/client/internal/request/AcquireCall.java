@@ -322,7 +322,7 @@ public final class AcquireCall extends NumberedRequest {
         queued();
     }
 
-    /** Sets whether the call waits for a hold that this client granted during an outage. */
+    /** Sets whether the call waits behind a hold that this client granted locally while the cluster was unavailable. */
     public void setBehindLocalHold(boolean isBehind) {
         isBehindLocalHold = isBehind;
     }
@@ -366,7 +366,7 @@ public final class AcquireCall extends NumberedRequest {
 
     /**
      * Makes the call fail with the given exception if it times out and the lock is not known to be
-     * held. Such a timeout may mean that the cluster is unavailable.
+     * held by another owner. Such a timeout may mean that the cluster is unavailable.
      */
     public void failIfUnavailable(Supplier<RuntimeException> exception) {
         unavailableException = exception;

@@ -127,8 +127,9 @@ final class SessionAcquires {
     }
 
     /**
-     * Releases a {@linkplain LapsedHolds lapsed} hold whose owner is acquiring again, and so has
-     * stopped working under it. Otherwise the cluster would refuse the acquire, or treat it as an
+     * Releases a {@linkplain LapsedHolds lapsed} hold: one that has ended in the client but may still
+     * exist in the cluster. Its owner is acquiring the lock again, and so has stopped working under
+     * the hold. Without the release, the cluster would refuse the acquire, or treat it as an
      * upgrade.
      */
     private void release(Hold lapsedHold) {
@@ -411,7 +412,7 @@ final class SessionAcquires {
             markEnded(call);
             call.fail(() -> Errors.latchEnded(call.name()));
         } else if (isPresumedRefused && mayResubmit(call)) {
-            // The cluster repeats its refusal, if that still applies.
+            // If the reason for the refusal still applies, the cluster will report it again.
             resubmit(call);
         } else {
             endQueued(number, LossReason.NO_LONGER_HELD);

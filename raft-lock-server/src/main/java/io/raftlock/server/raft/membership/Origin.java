@@ -6,8 +6,8 @@ package io.raftlock.server.raft.membership;
  * @param epoch the base from which the cluster counts its fencing tokens, or 0 if the cluster was
  *     bootstrapped. The base can rise; this is the highest value known to this node. If two clusters {@linkplain Relation compete for the same clients}, the one with the higher epoch replaces the other
  * @param graceMillis the length of the cluster's restore grace period; 0 if unknown
- * @param tokenLead how far the cluster's first tokens exceeded the minimum that a restore derives
- *     from the clock, for example after a restore with {@code --above}
+ * @param tokenLead how far the cluster's initial epoch exceeded the lowest epoch that a restore
+ *     would choose at that time. It is positive if, for example, {@code --above} raised the epoch
  */
 record Origin(long epoch, long graceMillis, long tokenLead) {
     static final Origin BOOTSTRAP = new Origin(0, 0, 0);
