@@ -33,7 +33,7 @@ sealed interface NodeAnswer {
     String raftAddress();
 
     /**
-     * A node that responded. Each optional component is empty if the node is too old to report it.
+     * A node that responded. An optional component is empty if the node runs an older version that does not report it.
      *
      * @param members the raft addresses of the members, according to the node's log; also empty if
      *     the node did not report them in time

@@ -6,8 +6,8 @@
  * everything else runs on the thread of {@link io.raftlock.server.history.LockHistory}:
  *
  * <ul>
- *   <li>{@code Recorder} writes the holds that {@code Admission} keeps to the {@code HoldStore},
- *       and notes in {@code Gaps} what it could not keep.
+ *   <li>{@code Admission} decides which holds are stored. {@code Recorder} writes those holds to
+ *       the {@code HoldStore}, and records in {@code Gaps} what is missing from the history.
  *   <li>{@code ClockAnnouncer} and {@code WallClock} turn cluster times into wall-clock times.
  *   <li>{@code Search} and {@code BusyLocks} answer requests.
  * </ul>

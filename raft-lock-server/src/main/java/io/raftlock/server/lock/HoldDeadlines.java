@@ -20,7 +20,7 @@ final class HoldDeadlines {
         int order = Long.compare(one.atMillis, other.atMillis);
         order = order == 0 ? Long.compare(one.token, other.token) : order;
         order = order == 0 ? Claim.ORDER.compare(one.claim, other.claim) : order;
-        // All reservations have the same session and number.
+        // All reservations have the same session and request number, so break ties by lock name.
         return order == 0 ? one.name().compareTo(other.name()) : order;
     }
 

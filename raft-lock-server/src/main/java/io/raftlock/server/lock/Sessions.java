@@ -84,7 +84,7 @@ final class Sessions {
         return clients.add(client, Quota.Resource.SESSIONS, 1);
     }
 
-    /** Returns the sessions that were opened after this one, in order. */
+    /** Returns the sessions that were opened after the session with the given id, in order. */
     Iterable<Session> after(SessionId id) {
         return sortedById.tailMap(id, false).values();
     }
@@ -149,12 +149,13 @@ final class Sessions {
         return checkpointCount > 0;
     }
 
+    /** Records a TTL checkpoint: the cluster time at which a silent session's TTL ends. */
     void checkpoint(Session session, long deadlineMillis) {
         checkpointCount++;
         session.checkpoint(deadlineMillis);
     }
 
-    /** See {@link Session#touch}. */
+    /** Records a command from the session, and discards the session's TTL checkpoint, if any. */
     void touch(Session session, LogPosition position) {
         checkpointCount -= session.hasCheckpoint() ? 1 : 0;
         session.touch(position);

@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Resolves the master address that this node reports as a Sentinel. This is the leader's Redis
+ * Resolves the address that this node reports as the master when it acts as a Redis Sentinel. That address is the leader's Redis
  * address, which only the leader knows. If the leader has no Redis port, the node reports its own address,
  * since any node serves any command.
  */

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks a period in which no leader serves the client. An outage is <i>declared</i> once it has
- * lasted too long to be an ordinary failover. From then on, acquires whose policy is not to wait
- * are refused or served locally. Owned by the loop.
+ * lasted too long to be an ordinary failover. From then on, an acquire is refused or served
+ * locally, unless its policy is {@link UnavailablePolicy#WAIT}. Owned by the loop.
  */
 final class Outage {
     private final Loop loop;
@@ -84,7 +84,7 @@ final class Outage {
     /**
      * Fails the call if it must not wait for the cluster any longer.
      *
-     * @return whether it failed
+     * @return whether this method failed the call
      */
     boolean refuseIfRequired(AcquireCall call) {
         return isDeclared
@@ -92,7 +92,7 @@ final class Outage {
                 && fail(call);
     }
 
-    /** Fails the call because the cluster is unreachable. */
+    /** Fails the call because the cluster is unreachable. Returns false if the call had already completed or been abandoned. */
     boolean fail(AcquireCall call) {
         hasRefused = true;
         long millis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startNanos);

@@ -111,7 +111,7 @@ public final class DescribeCalls {
                 });
     }
 
-    /** Runs the step, and fails the call if it throws. */
+    /** Runs the step, and fails the call if the step throws an exception. */
     private void runOrFail(DescribeCall<?> call, Runnable step) {
         try {
             step.run();
