@@ -65,8 +65,9 @@ public final class AcquireOptions {
 
     /**
      * Keeps the lock unavailable to others for at least the given time, counted from the grant,
-     * even if it is released earlier or the application exits. This prevents a short scheduled job from running a second time on a machine whose clock is behind. Applies only to a single mutex, not to lock sets,
-     * read-write locks or semaphores.
+     * even if it is released earlier or the application exits. This prevents a short scheduled job
+     * from running a second time on a machine whose clock is behind. Applies only to a single
+     * mutex, not to lock sets, read-write locks or semaphores.
      *
      * @param duration the minimum hold time; rounded up to whole milliseconds; at most ten years,
      *     and not more than {@link #maxHold}
@@ -80,7 +81,8 @@ public final class AcquireOptions {
 
     /**
      * Makes {@link RaftLockClient#takeUp} replace the {@link #minHold} of a {@link DetachedHold}
-     * with the one in these options, if any. By default, the detached hold's minimum hold time still applies after {@code takeUp}. Other calls ignore this setting.
+     * with the one in these options, if any. By default, the detached hold's minimum hold time
+     * still applies after {@code takeUp}. Other calls ignore this setting.
      */
     public AcquireOptions replacingMinHold() {
         return with(copy -> copy.replacesMinHold = true);
@@ -135,10 +137,11 @@ public final class AcquireOptions {
 
     /**
      * Names the owner of the acquire, for cases where several grants belong to one unit of work,
-     * such as a request that passes between threads. If this owner would wait for another owner that is in turn waiting for a lock that this owner holds, the acquire is refused with {@link RefusalCode#DEADLOCK},
-     * as it is for threads. If the owner already holds the lock, the acquire is refused with {@link
-     * RefusalCode#ALREADY_HELD}. An owner must not wait for two locks at once. This option applies
-     * only to grants, because a thread is its own owner.
+     * such as a request that passes between threads. If this owner would wait for another owner
+     * that is in turn waiting for a lock that this owner holds, the acquire is refused with {@link
+     * RefusalCode#DEADLOCK}, as it is for threads. If the owner already holds the lock, the acquire
+     * is refused with {@link RefusalCode#ALREADY_HELD}. An owner must not wait for two locks at
+     * once. This option applies only to grants, because a thread is its own owner.
      *
      * @param name unique within the client for as long as the work lasts
      */
@@ -195,15 +198,18 @@ public final class AcquireOptions {
      * it on without contacting the cluster, with a greater token for each holder. This option is
      * for a lock that many threads in a few processes compete for. It gives up strict
      * first-come-first-served order: once another client is waiting, the lock is passed on at most
-     * {@code maxTurns} more times, and only until {@code maxTime} has elapsed. Then the lock goes to the first waiter in
-     * the cluster's queue. Default: the limits of the client ({@link
+     * {@code maxTurns} more times, and only until {@code maxTime} has elapsed. Then the lock goes
+     * to the first waiter in the cluster's queue. Default: the limits of the client ({@link
      * RaftLockClient.Builder#localHandOff}).
      *
-     * <p>Requires {@link #cacheFor}. An acquire still waits in the cluster's queue if the lock cannot be cached, if the acquire uses {@link #onProgress}, or if its thread holds another lock.
+     * <p>Requires {@link #cacheFor}. An acquire still waits in the cluster's queue if the lock
+     * cannot be cached, if the acquire uses {@link #onProgress}, or if its thread holds another
+     * lock.
      *
-     * @param maxTurns the maximum number of hand-offs while another client is waiting, or zero to disable local hand-off
-     * @param maxTime how long hand-offs may continue, counted from when this client learns that another client is waiting. Reaching
-     *     this limit does not end the current hold
+     * @param maxTurns the maximum number of hand-offs while another client is waiting, or zero to
+     *     disable local hand-off
+     * @param maxTime how long hand-offs may continue, counted from when this client learns that
+     *     another client is waiting. Reaching this limit does not end the current hold
      * @throws IllegalArgumentException if a limit is negative, or if {@code maxTime} is zero and
      *     {@code maxTurns} is not
      */

@@ -27,7 +27,8 @@ final class AsyncTask<T extends @Nullable Object> {
     /**
      * Creates a task that runs in the given trace context.
      *
-     * @param traceContext a same-thread executor that restores the caller's trace context; used to run the task and to complete the result
+     * @param traceContext a same-thread executor that restores the caller's trace context; used to
+     *     run the task and to complete the result
      */
     AsyncTask(
             Function<? super LockGrant, ? extends CompletionStage<T>> body, Executor traceContext) {

@@ -6,8 +6,8 @@ import java.util.Objects;
  * The name of a cluster user, and the secret that {@code raft-lock users add} printed for it.
  *
  * @param user the user name
- * @param secret the secret, which the client never prints or logs. Surrounding whitespace, such as a
- *     trailing newline, is removed
+ * @param secret the secret, which the client never prints or logs. Surrounding whitespace, such as
+ *     a trailing newline, is removed
  */
 public record Credentials(String user, String secret) {
     /**

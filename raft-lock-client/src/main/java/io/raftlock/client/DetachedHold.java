@@ -36,8 +36,8 @@ public final class DetachedHold {
 
     /**
      * Returns the token with which the cluster granted the hold. It is the lock's highest token
-     * until the hold is taken up, unless the lock was {@linkplain AcquireOptions#cacheFor cached}. In
-     * that case, it is the token of the first use, and any later uses had higher tokens.
+     * until the hold is taken up, unless the lock was {@linkplain AcquireOptions#cacheFor cached}.
+     * In that case, it is the token of the first use, and any later uses had higher tokens.
      */
     public FencingToken token() {
         return token;

@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * A distributed counterpart of {@link java.util.concurrent.CountDownLatch}. It opens when its count
- * reaches zero, and stays open for as long as the cluster stores it. Use a new name for each event to be awaited.
+ * reaches zero, and stays open for as long as the cluster stores it. Use a new name for each event
+ * to be awaited.
  *
  * <pre>{@code
  * client.latch("import/2026-12-21", 3).countDown(); // by each of three applications

@@ -44,14 +44,14 @@ import java.util.function.Supplier;
  * has elapsed. As soon as it is lost according to the local clock, {@link #isHeldByCurrentThread}
  * is false and {@link #holdCount} is 0.
  *
- * <p>Each loss is reported to the thread once, either by the result of {@code isHeldByCurrentThread} or
- * {@code holdCount}, or by a {@link LockLostException} from {@link #unlock} or from a method of
- * {@link Lock} that acquires the lock. A nested {@code lock()} therefore cannot hide the loss from
- * the enclosing code by silently reacquiring the lock. Once the loss has been reported, the thread
- * may acquire the lock again, in a new session. {@link #unlock} then applies to the new hold first.
- * Further {@code unlock} calls apply to the lost hold, and throw {@link LockLostException}. Grants
- * are independent of the thread: the loss of the thread's hold neither affects existing grants nor
- * prevents new ones.
+ * <p>Each loss is reported to the thread once, either by the result of {@code
+ * isHeldByCurrentThread} or {@code holdCount}, or by a {@link LockLostException} from {@link
+ * #unlock} or from a method of {@link Lock} that acquires the lock. A nested {@code lock()}
+ * therefore cannot hide the loss from the enclosing code by silently reacquiring the lock. Once the
+ * loss has been reported, the thread may acquire the lock again, in a new session. {@link #unlock}
+ * then applies to the new hold first. Further {@code unlock} calls apply to the lost hold, and
+ * throw {@link LockLostException}. Grants are independent of the thread: the loss of the thread's
+ * hold neither affects existing grants nor prevents new ones.
  *
  * <p>A thread that ends without {@link #unlock} does not free the lock, because the work done under
  * it may be incomplete. The lock stays held until the client is closed, and the client logs a
@@ -72,7 +72,8 @@ public interface DistributedLock extends Lock {
     String name();
 
     /**
-     * Returns the names of all locks in a lock set, in sorted order, or the single name of any other lock.
+     * Returns the names of all locks in a lock set, in sorted order, or the single name of any
+     * other lock.
      */
     default List<String> names() {
         return List.of(name());
@@ -126,10 +127,10 @@ public interface DistributedLock extends Lock {
      * queue in the background, and releases the lock if it is granted too late. A time of zero or
      * less means a single attempt without waiting in the queue, like {@link #tryLock()}.
      *
-     * <p>A free lock is acquired even if the timeout is very short: while a leader is connected, the call
-     * waits for the leader's first response. The call may therefore overrun the given time by 50 ms
-     * or by the usual response time, whichever is longer, but by at most a second. Without a
-     * leader, the call returns on time. If the time is too short for any response, the call does
+     * <p>A free lock is acquired even if the timeout is very short: while a leader is connected,
+     * the call waits for the leader's first response. The call may therefore overrun the given time
+     * by 50 ms or by the usual response time, whichever is longer, but by at most a second. Without
+     * a leader, the call returns on time. If the time is too short for any response, the call does
      * not wait in the queue.
      *
      * @return whether this thread acquired the lock; also false if the cluster could not be reached
@@ -222,7 +223,8 @@ public interface DistributedLock extends Lock {
     }
 
     /**
-     * Runs a task as {@link #run(Runnable)} does, but waits for the lock no longer than the given time. The timeout does not apply to the task itself.
+     * Runs a task as {@link #run(Runnable)} does, but waits for the lock no longer than the given
+     * time. The timeout does not apply to the task itself.
      *
      * @param maxWait how long to wait, as for {@link #tryLock(Duration)}
      * @param body the task
@@ -431,8 +433,8 @@ public interface DistributedLock extends Lock {
      * Waits for the lock as {@link #acquire()} does, but stays in the queue no longer than the
      * given time. After that, the client leaves the queue in the background, and releases the lock
      * if it is granted too late. A time of zero or less means a single attempt without waiting in
-     * the queue. A free lock is acquired even if the timeout is very short, as with {@link #tryLock(long,
-     * TimeUnit)}.
+     * the queue. A free lock is acquired even if the timeout is very short, as with {@link
+     * #tryLock(long, TimeUnit)}.
      *
      * @param maxWait how long to wait, by the local monotonic clock
      * @return the grant, or empty if the lock or the cluster was not available in that time
@@ -489,8 +491,8 @@ public interface DistributedLock extends Lock {
 
     /**
      * Acquires the lock asynchronously as {@link #acquireAsync()} does, but stays in the queue no
-     * longer than the given time. A free lock is acquired even if the timeout is very short, as with {@link
-     * #tryLock(long, TimeUnit)}.
+     * longer than the given time. A free lock is acquired even if the timeout is very short, as
+     * with {@link #tryLock(long, TimeUnit)}.
      *
      * @param maxWait how long to wait; zero or less means a single attempt without waiting in the
      *     queue

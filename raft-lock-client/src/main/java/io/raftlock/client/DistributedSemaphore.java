@@ -32,7 +32,8 @@ public interface DistributedSemaphore {
     String name();
 
     /**
-     * Returns the number of permits that was passed to {@link RaftLockClient#semaphore}, regardless of any resize.
+     * Returns the number of permits that was passed to {@link RaftLockClient#semaphore}, regardless
+     * of any resize.
      */
     int permits();
 
@@ -49,9 +50,9 @@ public interface DistributedSemaphore {
 
     /**
      * Asks the cluster how many permits are currently free. Use this only for monitoring: the
-     * number may have changed by the time it is returned, and queued callers receive free permits first. If there are more
-     * holders than {@link RaftLockClient#details} lists, each unlisted holder is assumed to have
-     * one permit. Fails as {@link #permitsInForce} does.
+     * number may have changed by the time it is returned, and queued callers receive free permits
+     * first. If there are more holders than {@link RaftLockClient#details} lists, each unlisted
+     * holder is assumed to have one permit. Fails as {@link #permitsInForce} does.
      */
     default int availablePermits() {
         throw new UnsupportedOperationException("availablePermits");
@@ -73,8 +74,9 @@ public interface DistributedSemaphore {
     void resize(int newPermits);
 
     /**
-     * Sets the number of permits as {@link #resize(int)} does, for a limited time. When the lifetime ends, the cluster undoes the resize.
-     * A later resize with a lifetime sets a new deadline; one without a lifetime leaves the deadline unchanged.
+     * Sets the number of permits as {@link #resize(int)} does, for a limited time. When the
+     * lifetime ends, the cluster undoes the resize. A later resize with a lifetime sets a new
+     * deadline; one without a lifetime leaves the deadline unchanged.
      *
      * @param newPermits from 1 to 1,000,000
      * @param lifetime counted from now; positive and at most ten years
@@ -99,7 +101,8 @@ public interface DistributedSemaphore {
 
     /**
      * Runs a task while holding one permit: calls {@link #acquire()}, then the task, then {@link
-     * LockGrant#release}. Unlike a lock, a permit is not reentrant, so a nested call takes another one. An interrupt ends the wait for the permit.
+     * LockGrant#release}. Unlike a lock, a permit is not reentrant, so a nested call takes another
+     * one. An interrupt ends the wait for the permit.
      *
      * <p>An exception from the task is rethrown unchanged. If the release fails too, its exception
      * is added as a suppressed exception.
@@ -133,7 +136,8 @@ public interface DistributedSemaphore {
     }
 
     /**
-     * Runs a task as {@link #run(Runnable)} does, but waits for the permit no longer than the given time. The timeout does not apply to the task itself.
+     * Runs a task as {@link #run(Runnable)} does, but waits for the permit no longer than the given
+     * time. The timeout does not apply to the task itself.
      *
      * @param maxWait how long to wait, as for {@link #tryAcquire(Duration)}
      * @param body the task

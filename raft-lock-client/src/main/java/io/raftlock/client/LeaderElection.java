@@ -22,8 +22,9 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>If the elected candidate is cut off from the cluster, its client revokes the leadership, based
- * on the local clock, before another candidate can be elected. A process that was paused may notice the revocation only after another candidate has been elected; storage that checks the {@link FencingToken} of reads and writes is protected in that
- * case too.
+ * on the local clock, before another candidate can be elected. A process that was paused may notice
+ * the revocation only after another candidate has been elected; storage that checks the {@link
+ * FencingToken} of reads and writes is protected in that case too.
  */
 public interface LeaderElection {
 

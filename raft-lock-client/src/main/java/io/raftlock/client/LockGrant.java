@@ -25,7 +25,8 @@ public interface LockGrant extends AutoCloseable {
     String lockName();
 
     /**
-     * Returns the names of all locks in a lock set, in sorted order, or the single name of any other lock.
+     * Returns the names of all locks in a lock set, in sorted order, or the single name of any
+     * other lock.
      */
     default List<String> lockNames() {
         return List.of(lockName());
@@ -52,10 +53,11 @@ public interface LockGrant extends AutoCloseable {
     Duration remaining();
 
     /**
-     * Sets the hold to expire after the given time from now, replacing any existing deadline. A hold
-     * without {@link AcquireOptions#maxHold} gets a deadline this way. Waits until the cluster
-     * confirms the new deadline or the session's lease expires, whichever comes first. Until the cluster confirms, the earlier of the old and new deadlines applies. Not interruptible; the interrupt flag
-     * stays set.
+     * Sets the hold to expire after the given time from now, replacing any existing deadline. A
+     * hold without {@link AcquireOptions#maxHold} gets a deadline this way. Waits until the cluster
+     * confirms the new deadline or the session's lease expires, whichever comes first. Until the
+     * cluster confirms, the earlier of the old and new deadlines applies. Not interruptible; the
+     * interrupt flag stays set.
      *
      * @param time counted from when the cluster handles the request; rounded up to whole
      *     milliseconds; at most ten years
@@ -72,8 +74,8 @@ public interface LockGrant extends AutoCloseable {
     /**
      * Returns a stage that completes when the hold is lost, and never completes if it is released
      * first. After a release that did not wait ({@link AcquireOptions#asyncRelease}), the stage
-     * still completes if the hold was lost before the release took effect. Dependent stages run on the
-     * client's callback executor.
+     * still completes if the hold was lost before the release took effect. Dependent stages run on
+     * the client's callback executor.
      */
     CompletionStage<LossReason> lost();
 
@@ -81,7 +83,9 @@ public interface LockGrant extends AutoCloseable {
      * Returns a stage that completes when an operator requests the release of this lock. Such a
      * request is a forced release with a revocation grace period, which gives this holder time to
      * finish. From then on {@link #remaining} is at most the length of that period, after which the
-     * hold is lost with {@link LossReason#FORCED}. The stage's value is the operator's reason, or an empty string if the client has received no reason. Dependent stages run on the client's callback executor.
+     * hold is lost with {@link LossReason#FORCED}. The stage's value is the operator's reason, or
+     * an empty string if the client has received no reason. Dependent stages run on the client's
+     * callback executor.
      */
     default CompletionStage<String> releaseRequested() {
         return new CompletableFuture<String>().minimalCompletionStage();
@@ -92,8 +96,8 @@ public interface LockGrant extends AutoCloseable {
      * restart, can claim it ("take it up") with {@link RaftLockClient#takeUp}. Not interruptible;
      * the interrupt flag stays set.
      *
-     * @param maxDuration the time after which the lock becomes free if nobody takes it up; rounded up
-     *     to whole milliseconds; at most ten years
+     * @param maxDuration the time after which the lock becomes free if nobody takes it up; rounded
+     *     up to whole milliseconds; at most ten years
      * @return the handle needed to take the lock up
      * @throws LockLostException if the hold was already lost, or may have been; in that case it is
      *     unknown whether the lock stays reserved
@@ -120,9 +124,9 @@ public interface LockGrant extends AutoCloseable {
     void release();
 
     /**
-     * Releases the lock asynchronously. Cancelling the future does not undo the release. A second call releases
-     * nothing and returns a future of the first release, or a completed one if the first release
-     * was through {@link #release}.
+     * Releases the lock asynchronously. Cancelling the future does not undo the release. A second
+     * call releases nothing and returns a future of the first release, or a completed one if the
+     * first release was through {@link #release}.
      *
      * @return completes when the cluster confirms that the lock is free; fails as {@link #release}
      *     does

@@ -55,7 +55,8 @@ import java.util.stream.Stream;
  * holds. The next call opens a new session. {@link #addSessionListener} and {@link LockGrant#lost}
  * report the loss.
  *
- * <p>Two locks, semaphores, latches or elections are equal if the same client returned them for equal arguments.
+ * <p>Two locks, semaphores, latches or elections are equal if the same client returned them for
+ * equal arguments.
  *
  * <p>All methods are safe for use by several threads.
  */
@@ -238,7 +239,7 @@ public final class RaftLockClient implements AutoCloseable {
     /**
      * Asks the cluster, as {@link #describe} does, whether a lock is still held by the grant with
      * this token. If there are several holders, each one that {@link #details} lists has a current
-     * token. 
+     * token.
      *
      * <p>The lock may be lost just after this check. Storage that compares tokens itself is safe
      * from that race, so this method is meant for storage that cannot compare them.
@@ -477,7 +478,8 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Lets callers in this client pass cached locks to each other. The given limits apply while another client is waiting; see {@link AcquireOptions#localHandOff}. Requires {@link
+         * Lets callers in this client pass cached locks to each other. The given limits apply while
+         * another client is waiting; see {@link AcquireOptions#localHandOff}. Requires {@link
          * #cacheFor}. Default: off.
          *
          * @throws IllegalArgumentException if a limit is negative, or if {@code maxTime} is zero
@@ -525,7 +527,9 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Sets the executor for listeners and the dependent stages of futures. By default, the client uses its own daemon threads, and starts another one for each callback that blocks. The context class loader of these threads is the one that loaded the client library.
+         * Sets the executor for listeners and the dependent stages of futures. By default, the
+         * client uses its own daemon threads, and starts another one for each callback that blocks.
+         * The context class loader of these threads is the one that loaded the client library.
          * These threads also run tasks that the executor refuses or would run on the calling
          * thread.
          *
@@ -537,7 +541,8 @@ public final class RaftLockClient implements AutoCloseable {
          * other callbacks. With a custom executor their events have priority, but they wait if all
          * its threads are blocked. Candidates never use the executor.
          *
-         * @param executor the executor, which must not drop tasks silently. The client does not shut it down
+         * @param executor the executor, which must not drop tasks silently. The client does not
+         *     shut it down
          */
         public Builder callbackExecutor(Executor executor) {
             callbackExecutor = executor;
@@ -556,7 +561,10 @@ public final class RaftLockClient implements AutoCloseable {
             return this;
         }
 
-        /** As {@link #meterRegistry(MeterRegistry, Function)}, with the {@code lock} tag always set to {@code none}. */
+        /**
+         * As {@link #meterRegistry(MeterRegistry, Function)}, with the {@code lock} tag always set
+         * to {@code none}.
+         */
         public Builder meterRegistry(MeterRegistry registry) {
             return meterRegistry(registry, lock -> "none");
         }
@@ -594,7 +602,8 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Builds the client. This method does not wait for a connection; the first call that needs the cluster waits instead.
+         * Builds the client. This method does not wait for a connection; the first call that needs
+         * the cluster waits instead.
          *
          * @throws IllegalStateException if there are no endpoints
          * @throws IllegalArgumentException if a file or certificate of {@link #tls} cannot be used,

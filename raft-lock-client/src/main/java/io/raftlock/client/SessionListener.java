@@ -40,7 +40,8 @@ public interface SessionListener {
      * Called when the session becomes suspect: no node has confirmed it for a third of its time to
      * live. The locks are still held.
      *
-     * @param remainingLease the time until the client gives up the session unless a node confirms it
+     * @param remainingLease the time until the client gives up the session unless a node confirms
+     *     it
      */
     default void onSuspect(Duration remainingLease) {}
 

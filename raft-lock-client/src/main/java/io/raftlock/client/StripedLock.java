@@ -26,10 +26,10 @@ public interface StripedLock {
     int stripes();
 
     /**
-     * Returns the lock for the given key. The stripe number is the CRC-32 of the key in UTF-8, as an unsigned
-     * number, modulo the number of stripes. For example, the CRC-32 of the key {@code 123456789} is
-     * {@code cbf43926}; with 64 stripes and the name {@code accounts}, its lock is {@code
-     * accounts#38}. This mapping will not change in future releases.
+     * Returns the lock for the given key. The stripe number is the CRC-32 of the key in UTF-8, as
+     * an unsigned number, modulo the number of stripes. For example, the CRC-32 of the key {@code
+     * 123456789} is {@code cbf43926}; with 64 stripes and the name {@code accounts}, its lock is
+     * {@code accounts#38}. This mapping will not change in future releases.
      *
      * @param key any string
      */

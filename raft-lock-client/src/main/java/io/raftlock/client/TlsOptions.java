@@ -30,8 +30,8 @@ import java.util.stream.Stream;
  * The TLS settings of a client. Instances are immutable: each method returns a modified copy, as in
  * {@code TlsOptions.defaults().authority(Path.of("ca.pem"))}.
  *
- * <p>The certificate of each node must be valid for the host in the address at which clients connect to that node. Files that
- * change are reloaded while the client runs.
+ * <p>The certificate of each node must be valid for the host in the address at which clients
+ * connect to that node. Files that change are reloaded while the client runs.
  */
 public final class TlsOptions {
     private static final TlsOptions DEFAULTS = new TlsOptions(null, null, null, new char[0]);

@@ -4,7 +4,9 @@ import java.time.Duration;
 
 /** What an acquire does while the cluster is unavailable to its client. */
 public enum UnavailablePolicy {
-    /** The acquire keeps trying to reach the cluster for as long as it would wait for a held lock. */
+    /**
+     * The acquire keeps trying to reach the cluster for as long as it would wait for a held lock.
+     */
     WAIT,
     /**
      * The acquire fails with {@link ClusterUnavailableException} once the client has had no leader

@@ -21,8 +21,8 @@ import java.util.function.Function;
  * A connection to one node, with any number of requests in flight. It has no timeouts and retries
  * nothing. When it closes, unanswered requests fail with an {@link IOException} that says why.
  *
- * <p>The connection's state is confined to its event loop, and its futures complete on that loop. Any thread may open the connection, send
- * requests and close it.
+ * <p>The connection's state is confined to its event loop, and its futures complete on that loop.
+ * Any thread may open the connection, send requests and close it.
  */
 public final class Connection {
     private final Executor loopExecutor;

@@ -19,7 +19,8 @@ import java.util.Map;
  */
 public final class Conversation<C> {
     /**
-     * The refusal for a request that the node is too old to understand. Callers report this refusal themselves and do not send the request.
+     * The refusal for a request that the node is too old to understand. Callers report this refusal
+     * themselves and do not send the request.
      */
     public static final Response TOO_OLD =
             new Response.Refused(
@@ -40,7 +41,8 @@ public final class Conversation<C> {
     }
 
     /**
-     * Returns the agreed protocol version. Until the node has answered {@link Request.Hello}, returns the oldest version that the client offered.
+     * Returns the agreed protocol version. Until the node has answered {@link Request.Hello},
+     * returns the oldest version that the client offered.
      */
     public int version() {
         return version;

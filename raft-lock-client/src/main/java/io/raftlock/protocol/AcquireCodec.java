@@ -69,7 +69,8 @@ final class AcquireCodec {
         }
         long maxHoldMillis = in.readLong();
         String metadata = WireCodec.readText(in);
-        AcquireTerms options = AcquireTerms.of(minHoldMillis, otherLocks, (flags & UNTIMED_FLAG) != 0);
+        AcquireTerms options =
+                AcquireTerms.of(minHoldMillis, otherLocks, (flags & UNTIMED_FLAG) != 0);
         return new Request.Acquire(
                 session,
                 number,

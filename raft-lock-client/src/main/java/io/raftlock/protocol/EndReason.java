@@ -1,8 +1,8 @@
 package io.raftlock.protocol;
 
 /**
- * Why a session ended, or why a hold ended without being released by its owner. The codes are part of
- * the protocol.
+ * Why a session ended, or why a hold ended without being released by its owner. The codes are part
+ * of the protocol.
  */
 public enum EndReason {
     /** No keep-alive arrived within the session's TTL. */

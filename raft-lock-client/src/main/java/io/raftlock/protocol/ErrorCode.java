@@ -4,7 +4,10 @@ package io.raftlock.protocol;
  * Why a request was refused. A refused request has no effect. The codes are part of the protocol.
  */
 public enum ErrorCode {
-    /** Too many requests are in flight. The request was not submitted to the Raft log; retry a little later. */
+    /**
+     * Too many requests are in flight. The request was not submitted to the Raft log; retry a
+     * little later.
+     */
     BUSY(1),
     /** A value in the request is out of bounds. */
     MALFORMED(2),

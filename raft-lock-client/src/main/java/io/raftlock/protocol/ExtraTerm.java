@@ -11,15 +11,16 @@ import org.jspecify.annotations.Nullable;
 public enum ExtraTerm {
     /**
      * Set to 1 if the client wants to cache the lock and hand it from one locally queued caller to
-     * the next. The {@link Response.Grant} then includes spare fencing tokens for those callers even if the
-     * lock has waiters in the cluster. If there are such waiters, the client also gets a {@link
-     * Response.Recall}.
+     * the next. The {@link Response.Grant} then includes spare fencing tokens for those callers
+     * even if the lock has waiters in the cluster. If there are such waiters, the client also gets
+     * a {@link Response.Recall}.
      */
     HAND_OFF(128, 6),
 
     /**
      * The request number of the enclosing acquire: the calling thread's most recent acquire whose
-     * lock it still holds. This hint lets the new acquire bypass lock sets that are waiting for a lock that the thread holds. Added in protocol version 4.
+     * lock it still holds. This hint lets the new acquire bypass lock sets that are waiting for a
+     * lock that the thread holds. Added in protocol version 4.
      */
     NESTED_IN(129, 7);
 

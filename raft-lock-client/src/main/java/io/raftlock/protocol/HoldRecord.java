@@ -8,8 +8,8 @@ import java.util.Locale;
  * response, they are epoch times. A time of 0 means unknown. Internal, not public API.
  *
  * @param id where the hold ended in the log, or {@link Id#OPEN}
- * @param lastToken the highest token that the holder could have used; greater than {@code token} if the client
- *     cached the lock
+ * @param lastToken the highest token that the holder could have used; greater than {@code token} if
+ *     the client cached the lock
  * @param session the holder's session; 0 for a Redis key or a reservation
  * @param user the holder's user name; empty without authentication
  * @param isEstimated whether the epoch times are estimates, because the responding node never
@@ -178,10 +178,24 @@ public record HoldRecord(
         }
     }
 
-    public HoldRecord withTimes(long newBeganMillis, long newEndedMillis, boolean areTimesEstimated) {
+    public HoldRecord withTimes(
+            long newBeganMillis, long newEndedMillis, boolean areTimesEstimated) {
         return new HoldRecord(
-                id, name, kind, token, lastToken, session, client, user, metadata, newBeganMillis, newEndedMillis,
-                areTimesEstimated, outcome, forcedBy, reason);
+                id,
+                name,
+                kind,
+                token,
+                lastToken,
+                session,
+                client,
+                user,
+                metadata,
+                newBeganMillis,
+                newEndedMillis,
+                areTimesEstimated,
+                outcome,
+                forcedBy,
+                reason);
     }
 
     /** Returns the lowest token that the next holder of the lock can have. */

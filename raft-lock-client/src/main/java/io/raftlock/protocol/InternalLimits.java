@@ -12,7 +12,8 @@ import java.util.List;
  *     repeats
  * @param deferredTries the maximum number of non-waiting acquires that the leader holds back while
  *     it recalls their locks from the clients that cache them
- * @param expiries the maximum number of session expiries that the leader proposes per tick; also the maximum number of hold expiries that the leader has in flight
+ * @param expiries the maximum number of session expiries that the leader proposes per tick; also
+ *     the maximum number of hold expiries that the leader has in flight
  * @param cachedLocks the maximum number of locks that one client caches
  */
 public record InternalLimits(

@@ -19,7 +19,8 @@ public record KeyResult(long trueTests, boolean hasTaken, List<Key> keys) {
      *
      * @param value the value before the transaction, if the transaction reads values
      * @param ttlMillis the TTL before the transaction; 0 without an expiry
-     * @param token the token after the transaction; 0 if the token was issued before the cluster was restored
+     * @param token the token after the transaction; 0 if the token was issued before the cluster
+     *     was restored
      */
     public record Key(Bytes value, long ttlMillis, long token) {
         public Key {

@@ -86,7 +86,8 @@ public record KeyTransaction(
     }
 
     /**
-     * What a {@link Test} checks. If the name has a hold that is not a key, every check except {@link #EXISTS} is false.
+     * What a {@link Test} checks. If the name has a hold that is not a key, every check except
+     * {@link #EXISTS} is false.
      */
     public enum Check {
         /** The name is in use in any way. */

@@ -6,7 +6,8 @@ import java.util.function.ToLongFunction;
 /**
  * A lock's activity over the last few minutes. Internal, not public API.
  *
- * @param failedTries the number of acquires that found the lock held and either did not wait or gave up waiting
+ * @param failedTries the number of acquires that found the lock held and either did not wait or
+ *     gave up waiting
  * @param waitedMillis the total wait time of all its waiters
  */
 public record LockActivity(LockName name, long grants, long failedTries, long waitedMillis) {

@@ -7,7 +7,8 @@ package io.raftlock.protocol;
  *
  * @param permits the permits that the hold takes
  * @param limit the lock's total number of permits; the same in all requests for one lock. For a
- *     semaphore, this is the total that the client declares. Resizing the semaphore overrides the declared total, so {@code permits} may exceed {@code limit}
+ *     semaphore, this is the total that the client declares. Resizing the semaphore overrides the
+ *     declared total, so {@code permits} may exceed {@code limit}
  */
 public record LockMode(Kind kind, int permits, int limit) {
     /** The maximum number of permits, which exceeds the number of holders of any lock. */

@@ -4,7 +4,8 @@ import io.netty.buffer.ByteBuf;
 
 /**
  * Encodes and decodes frames, without the length prefix. Golden files in the tests pin each
- * encoding. Decoding is safe for untrusted input: it throws {@link ProtocolException} if the bytes are not a valid frame.
+ * encoding. Decoding is safe for untrusted input: it throws {@link ProtocolException} if the bytes
+ * are not a valid frame.
  */
 public final class MessageCodec {
     private MessageCodec() {}

@@ -50,7 +50,8 @@ public final class ProtocolLimits {
     public static final int MAX_LOCKS_IN_SET = 32;
 
     /**
-     * The maximum number of names in one {@link Request.ForceDelete}, chosen so that the request fits into a frame even if every name has the maximum length.
+     * The maximum number of names in one {@link Request.ForceDelete}, chosen so that the request
+     * fits into a frame even if every name has the maximum length.
      */
     public static final int MAX_NAMES_PER_DELETE = 100;
 

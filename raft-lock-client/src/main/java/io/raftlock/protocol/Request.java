@@ -46,7 +46,8 @@ public sealed interface Request {
 
     /**
      * Keeps the session alive, and asks for the state of the acquires that the client believes to
-     * be queued. This way, the client learns of a grant even if the message that announced the grant was lost.
+     * be queued. This way, the client learns of a grant even if the message that announced the
+     * grant was lost.
      *
      * @param pending the request numbers of those acquires
      */
@@ -342,7 +343,8 @@ public sealed interface Request {
     }
 
     /**
-     * Answers a {@link Response.Recall}: the cached lock is in use, and will be released when that use ends. Since version 2.
+     * Answers a {@link Response.Recall}: the cached lock is in use, and will be released when that
+     * use ends. Since version 2.
      */
     record InUse(SessionId session, LockName name) implements Request {}
 
@@ -378,8 +380,8 @@ public sealed interface Request {
     record DescribeCaller(String secret) implements Inspection {}
 
     /**
-     * Revokes a lock after notifying its holders. The caller need not be an administrator: the right {@link Right.Action#FREE} is sufficient. Since
-     * version 2.
+     * Revokes a lock after notifying its holders. The caller need not be an administrator: the
+     * right {@link Right.Action#FREE} is sufficient. Since version 2.
      *
      * @param token the token of the holds to end, or 0 for all. A retry is safe only with a token
      * @param graceMillis the revocation grace period, in which the holders may finish
@@ -488,7 +490,8 @@ public sealed interface Request {
             implements Inspection {}
 
     /**
-     * Deletes the latches, resized permit counts and reservations of these names. The caller need not be an administrator: the right {@link Right.Action#FREE} is sufficient. Since version 3.
+     * Deletes the latches, resized permit counts and reservations of these names. The caller need
+     * not be an administrator: the right {@link Right.Action#FREE} is sufficient. Since version 3.
      *
      * @param names between 1 and {@link ProtocolLimits#MAX_NAMES_PER_DELETE} names
      * @param reason the reason for the audit log
@@ -571,7 +574,10 @@ public sealed interface Request {
      */
     record ListLocksOfSession(String secret, SessionId session) implements Inspection {}
 
-    /** Runs a transaction that tests and changes Redis keys. Sent by a node's Redis port. Since version 3. */
+    /**
+     * Runs a transaction that tests and changes Redis keys. Sent by a node's Redis port. Since
+     * version 3.
+     */
     record Transact(SessionId session, long number, long answeredUpTo, KeyTransaction transaction)
             implements Numbered {
         @Override
@@ -592,7 +598,10 @@ public sealed interface Request {
      */
     record FirstAttempt(Transact request) implements Request {}
 
-    /** Asks for the {@linkplain KeyVersion versions} of Redis keys. Since version 4. Internal, not public API. */
+    /**
+     * Asks for the {@linkplain KeyVersion versions} of Redis keys. Since version 4. Internal, not
+     * public API.
+     */
     record ReadVersions(SessionId session, List<LockName> names) implements Request {
         public ReadVersions {
             names = List.copyOf(names);

@@ -9,7 +9,8 @@ import java.util.List;
  * request number.
  *
  * <p>Times named {@code clockMillis} and {@code deadlineMillis} are on the cluster clock, which is
- * independent of any wall clock. A deadline of 0 means that there is none. "Since version" refers to the protocol version.
+ * independent of any wall clock. A deadline of 0 means that there is none. "Since version" refers
+ * to the protocol version.
  */
 public sealed interface Response {
 
@@ -61,7 +62,10 @@ public sealed interface Response {
         }
     }
 
-    /** The lock is granted. Sent as the answer to an acquire, or as a push if the acquire was queued. */
+    /**
+     * The lock is granted. Sent as the answer to an acquire, or as a push if the acquire was
+     * queued.
+     */
     record Granted(Grant grant, long clockMillis) implements Response {}
 
     /** The acquire is waiting in the lock's queue. The head of the queue has position 1. */
@@ -82,7 +86,8 @@ public sealed interface Response {
     record NotLeader(String leaderAddress) implements Response {}
 
     /**
-     * The request may or may not have taken effect; a retry with the same request number returns the outcome.
+     * The request may or may not have taken effect; a retry with the same request number returns
+     * the outcome.
      */
     record Unknown(String message) implements Response {}
 
@@ -315,7 +320,11 @@ public sealed interface Response {
         }
     }
 
-    /** Answers a {@link Request.ForceDelete} with the number of names that it affected. A name counts if its latch, its reservation or the permit count of its resized semaphore was deleted. Since version 3. */
+    /**
+     * Answers a {@link Request.ForceDelete} with the number of names that it affected. A name
+     * counts if its latch, its reservation or the permit count of its resized semaphore was
+     * deleted. Since version 3.
+     */
     record Deleted(int count) implements Response {}
 
     /**
@@ -417,8 +426,8 @@ public sealed interface Response {
     }
 
     /**
-     * The versions of Redis keys, in the order of the request's names. Since version 4. Internal, not
-     * public API.
+     * The versions of Redis keys, in the order of the request's names. Since version 4. Internal,
+     * not public API.
      */
     record Versions(List<KeyVersion> versions) implements Response {
         public Versions {

@@ -11,7 +11,8 @@ import io.raftlock.protocol.KeyTransaction.Step;
 import io.raftlock.protocol.KeyTransaction.Test;
 
 /**
- * Encodes and decodes a {@link KeyTransaction} and its result. The record components are written in order, as for other messages, but without reflection, because transactions are on the hot path.
+ * Encodes and decodes a {@link KeyTransaction} and its result. The record components are written in
+ * order, as for other messages, but without reflection, because transactions are on the hot path.
  */
 final class TransactCodec {
     private TransactCodec() {}

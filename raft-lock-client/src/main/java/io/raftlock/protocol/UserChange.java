@@ -4,7 +4,8 @@ package io.raftlock.protocol;
 public sealed interface UserChange {
 
     /**
-     * Adds a user. A new user has no rights, except that the cluster's first user becomes an administrator.
+     * Adds a user. A new user has no rights, except that the cluster's first user becomes an
+     * administrator.
      *
      * @param secretHash the result of {@link Login#hash}, or empty for a user who authenticates
      *     with a certificate

@@ -20,7 +20,10 @@ import java.util.Map;
 final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
     static final WireCodec WIRE = new WireCodec();
 
-    /** The first bytes of the body of a {@link Request.Hello}. They let a node detect at once that a peer speaks another protocol. */
+    /**
+     * The first bytes of the body of a {@link Request.Hello}. They let a node detect at once that a
+     * peer speaks another protocol.
+     */
     private static final int MAGIC = 0x52464C4B;
 
     private static final int MAX_LIST_SIZE = 65_535;

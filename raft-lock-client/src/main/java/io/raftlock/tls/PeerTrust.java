@@ -32,11 +32,16 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     private static final String ANY_USAGE_OID = "2.5.29.37.0";
 
     /**
-     * The authentication type passed to the JDK to check a connecting node's certificate as a server certificate. The type is unknown because TLS 1.3 cipher suites do not specify a key type.
+     * The authentication type passed to the JDK to check a connecting node's certificate as a
+     * server certificate. The type is unknown because TLS 1.3 cipher suites do not specify a key
+     * type.
      */
     private static final String UNKNOWN_AUTH_TYPE = "UNKNOWN";
 
-    /** The kind of peer that may connect. It determines which extended key usage the peer's certificate must have. */
+    /**
+     * The kind of peer that may connect. It determines which extended key usage the peer's
+     * certificate must have.
+     */
     private enum CallerKind {
         CLIENTS,
         NODES,

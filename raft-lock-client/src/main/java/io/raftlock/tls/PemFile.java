@@ -23,7 +23,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A PEM file with certificates or a private key. If the file is unreadable or invalid, the methods that read it throw an {@link IllegalArgumentException} whose message names the file and says what was found and what was expected.
+ * A PEM file with certificates or a private key. If the file is unreadable or invalid, the methods
+ * that read it throw an {@link IllegalArgumentException} whose message names the file and says what
+ * was found and what was expected.
  */
 public record PemFile(Path path) {
     private static final Pattern BLOCK =

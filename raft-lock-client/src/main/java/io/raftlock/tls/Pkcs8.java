@@ -23,7 +23,10 @@ final class Pkcs8 {
 
     private static final byte[] VERSION_0 = HexFormat.of().parseHex("020100");
 
-    /** The DER-encoded OID rsaEncryption (1.2.840.113549.1.1.1), followed by NULL for its parameters. */
+    /**
+     * The DER-encoded OID rsaEncryption (1.2.840.113549.1.1.1), followed by NULL for its
+     * parameters.
+     */
     private static final byte[] RSA = HexFormat.of().parseHex("06092a864886f70d0101010500");
 
     /** The DER-encoded OID id-ecPublicKey (1.2.840.10045.2.1). */
@@ -37,7 +40,8 @@ final class Pkcs8 {
     }
 
     /**
-     * Converts an EC key in SEC1 (RFC 5915). Returns null if the key is damaged, or if neither the key nor {@code parameters} specifies a curve.
+     * Converts an EC key in SEC1 (RFC 5915). Returns null if the key is damaged, or if neither the
+     * key nor {@code parameters} specifies a curve.
      *
      * @param parameters the curve, for a key that does not name its own
      */

@@ -67,7 +67,8 @@ public final class Reloaded<T> implements Supplier<T> {
     /**
      * Returns an instance whose value depends on in-memory certificates as well as on files.
      *
-     * @param suppliers the suppliers of the in-memory certificates, which are checked for changes like the files
+     * @param suppliers the suppliers of the in-memory certificates, which are checked for changes
+     *     like the files
      * @param read loads the value, or throws {@link IllegalArgumentException} on invalid contents
      */
     public static <T> Reloaded<T> of(
@@ -91,8 +92,9 @@ public final class Reloaded<T> implements Supplier<T> {
 
     /**
      * Looks for changes in the files, and reloads the value if there are any. Warns only when the
-     * same contents fail twice in a row, because a single failure may only mean that some of the files have not been replaced yet.
-     * Rejected files are retried on every call, since a certificate may have become valid.
+     * same contents fail twice in a row, because a single failure may only mean that some of the
+     * files have not been replaced yet. Rejected files are retried on every call, since a
+     * certificate may have become valid.
      */
     public synchronized void look() {
         Object[] currentContents = contents();

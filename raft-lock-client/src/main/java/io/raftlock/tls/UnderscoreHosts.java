@@ -10,8 +10,7 @@ import java.util.stream.Stream;
 /**
  * Verifies host names that contain an underscore. The JDK rejects such names regardless of the
  * certificate. The host is matched only against subject alternative names of type DNS, and a
- * wildcard must be the entire first label, followed by at least
- * two more labels.
+ * wildcard must be the entire first label, followed by at least two more labels.
  */
 final class UnderscoreHosts {
     private static final int DNS_NAME = 2;

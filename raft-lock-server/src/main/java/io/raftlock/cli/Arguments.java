@@ -58,7 +58,10 @@ final class Arguments {
         return arguments;
     }
 
-    /** Returns a name or prefix argument after checking that it is valid UTF-8, so that it means the same in every locale. */
+    /**
+     * Returns a name or prefix argument after checking that it is valid UTF-8, so that it means the
+     * same in every locale.
+     */
     static String name(String argument) {
         if (!isUtf8(argument)) {
             throw new TypeConversionException(
@@ -67,7 +70,9 @@ final class Arguments {
         return argument;
     }
 
-    /** Converts an argument to a path that consists of exactly the bytes given on the command line. */
+    /**
+     * Converts an argument to a path that consists of exactly the bytes given on the command line.
+     */
     static Path path(String argument) {
         if (isAscii(argument) || !Files.exists(COMMAND_LINE)) {
             return Path.of(argument);

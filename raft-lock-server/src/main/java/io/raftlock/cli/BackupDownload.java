@@ -30,7 +30,10 @@ record BackupDownload(LeaderCalls leader, String secret, ProgressLines progress)
                 "the leader kept changing during the backup: try again when the cluster is stable");
     }
 
-    /** Downloads one backup. Returns false if the current leader does not have the rest of that backup. */
+    /**
+     * Downloads one backup. Returns false if the current leader does not have the rest of that
+     * backup.
+     */
     private boolean tryDownload(FileChannel file) throws IOException, InterruptedException {
         // Id 0 asks for a new backup. The first part supplies the real id and length.
         long backupId = 0;

@@ -203,7 +203,8 @@ final class CertsCommand implements Callable<Integer> {
     }
 
     /**
-     * Sets the owner of a key file. If a node's key file is new and would be owned by root, the service user becomes its owner instead, so that the node can read the key.
+     * Sets the owner of a key file. If a node's key file is new and would be owned by root, the
+     * service user becomes its owner instead, so that the node can read the key.
      */
     private static void setKeyOwner(OutputFile file, Path key, boolean isNodeKey)
             throws IOException {

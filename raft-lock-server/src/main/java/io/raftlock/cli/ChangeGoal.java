@@ -16,7 +16,10 @@ import java.util.Optional;
  */
 record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
 
-    /** Returns the member that should end up as a voter, with its intended addresses, or empty if the change only removes a member. */
+    /**
+     * Returns the member that should end up as a voter, with its intended addresses, or empty if
+     * the change only removes a member.
+     */
     Optional<MemberAddresses> intendedVoter() {
         if (change instanceof MembershipChange.Add add) {
             return Optional.of(add.member());

@@ -44,7 +44,8 @@ final class CheckCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * The minimum time between progress lines, which would otherwise appear whenever a poll finds a new applied index.
+     * The minimum time between progress lines, which would otherwise appear whenever a poll finds a
+     * new applied index.
      */
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 

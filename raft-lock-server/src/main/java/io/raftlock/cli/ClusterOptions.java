@@ -30,8 +30,8 @@ final class ClusterOptions {
     }
 
     /**
-     * Returns the admin secret, or an empty string if the caller authenticates as a user instead. Throws a {@link
-     * CommandException} if the secret is needed but not configured.
+     * Returns the admin secret, or an empty string if the caller authenticates as a user instead.
+     * Throws a {@link CommandException} if the secret is needed but not configured.
      */
     String adminSecret() {
         return connectionOptions().adminSecret(user);

@@ -78,7 +78,9 @@ public final class CommandLog implements SLF4JServiceProvider {
         }
 
         /**
-         * Suppresses warnings from the client library and JRaft, because the commands report those problems themselves. The warning that the cluster ignores the credentials is still printed.
+         * Suppresses warnings from the client library and JRaft, because the commands report those
+         * problems themselves. The warning that the cluster ignores the credentials is still
+         * printed.
          */
         @Override
         public boolean isWarnEnabled() {

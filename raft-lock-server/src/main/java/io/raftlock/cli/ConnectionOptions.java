@@ -129,7 +129,8 @@ final class ConnectionOptions {
     }
 
     /**
-     * Reads an environment variable. A blank value counts as unset, so that a user can clear the variable for a single command.
+     * Reads an environment variable. A blank value counts as unset, so that a user can clear the
+     * variable for a single command.
      */
     private Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());

@@ -67,7 +67,9 @@ final class LocksCommand extends LeaderCommand {
                 LockJson.state(lock),
                 oldestHolder.map(holder -> Long.toString(holder.token())).orElse(LockText.NONE),
                 oldestHolder.map(holder -> LockText.age(holder, clockMillis)).orElse(LockText.NONE),
-                oldestHolder.map(holder -> LockText.timeLeft(holder, clockMillis)).orElse(LockText.NONE),
+                oldestHolder
+                        .map(holder -> LockText.timeLeft(holder, clockMillis))
+                        .orElse(LockText.NONE),
                 Integer.toString(lock.waiterCount()),
                 LockText.holders(lock));
     }

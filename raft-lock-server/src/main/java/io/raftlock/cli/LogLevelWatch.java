@@ -118,7 +118,8 @@ final class LogLevelWatch {
             return;
         }
         currentLevel = newLevel;
-        nodeLogger.setLevel(newLevel.map(level -> Level.valueOf(level.name())).orElse(defaultNodeLevel));
+        nodeLogger.setLevel(
+                newLevel.map(level -> Level.valueOf(level.name())).orElse(defaultNodeLevel));
         engineLogger.setLevel(newLevel.map(LogLevelWatch::engineLevel).orElse(defaultEngineLevel));
         log.info("the log level is {}", newLevel.map(LogLevel::toString).orElse("the default"));
     }

@@ -24,7 +24,8 @@ record MembershipChangeRunner(StatusProbe probe, ChangeGoal goal, Output output)
     /**
      * Starts the change, waits up to {@code maxWait} for it to complete, and returns the exit code.
      */
-    int run(StatusReport initialReport, String secret, Duration maxWait) throws InterruptedException {
+    int run(StatusReport initialReport, String secret, Duration maxWait)
+            throws InterruptedException {
         if (goal.wasAlreadyReached(initialReport)) {
             print("unchanged", "nothing to do: " + goal.whyNothingToDo());
             return ExitCode.OK;
@@ -47,7 +48,8 @@ record MembershipChangeRunner(StatusProbe probe, ChangeGoal goal, Output output)
         while (true) {
             StatusReport report = probe.ask(endpoints);
             Optional<ReplicatedMembers> members = report.membership().replicated();
-            if (members.filter(currentMembers -> goal.isReached(currentMembers, startVersion)).isPresent()) {
+            if (members.filter(currentMembers -> goal.isReached(currentMembers, startVersion))
+                    .isPresent()) {
                 report.health()
                         .ifPresent(health -> health.addressMismatches().forEach(progress::showNow));
                 print("done", goal.outcome(members.get()));

@@ -33,7 +33,8 @@ sealed interface NodeAnswer {
     String raftAddress();
 
     /**
-     * A node that responded. An optional component is empty if the node runs an older version that does not report it.
+     * A node that responded. An optional component is empty if the node runs an older version that
+     * does not report it.
      *
      * @param members the raft addresses of the members, according to the node's log; also empty if
      *     the node did not report them in time

@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 /**
  * Checks that a node has caught up with the leader, and that the cluster can lose one more node.
  *
- * @param previousReport an earlier report, whose highest applied index a node must reach to count as caught up
+ * @param previousReport an earlier report, whose highest applied index a node must reach to count
+ *     as caught up
  * @param currentReport a later report, which shows whether each node has reached that index
  */
 record Redundancy(StatusReport previousReport, StatusReport currentReport) {

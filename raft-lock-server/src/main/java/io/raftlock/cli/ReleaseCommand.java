@@ -124,7 +124,8 @@ final class ReleaseCommand extends LeaderCommand {
         }
         List<Hold> holds = selectHolds(initialView);
         // The selected hold may be missing because the leader truncated the list of holders.
-        // Never send --token 0: no hold has that token, but the leader would read it as "all holds".
+        // Never send --token 0: no hold has that token, but the leader would read it as "all
+        // holds".
         if (holds.isEmpty() && hasUnlistedHolders(initialView) && (token == null || token != 0)) {
             Request.ForceRelease request =
                     new Request.ForceRelease(
@@ -169,7 +170,10 @@ final class ReleaseCommand extends LeaderCommand {
     }
 
     /**
-     * Ends holds that the leader did not list because the lock has too many holders. The forced release gives each of these holds a deadline, because only a cached hold is exempt, and a lock with several holders cannot be cached. A hold may outlast its deadline, because it ends only when the cluster commits its expiry.
+     * Ends holds that the leader did not list because the lock has too many holders. The forced
+     * release gives each of these holds a deadline, because only a cached hold is exempt, and a
+     * lock with several holders cannot be cached. A hold may outlast its deadline, because it ends
+     * only when the cluster commits its expiry.
      */
     private int releaseUnlisted(
             LeaderCalls leader, Request.ForceRelease request, LockView initialView)

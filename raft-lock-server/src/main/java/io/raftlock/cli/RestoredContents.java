@@ -59,7 +59,9 @@ final class RestoredContents {
                 line("semaphores", semaphores, RestoredContents::text));
     }
 
-    /** Returns a warning that holds granted by the old cluster may outlast the restore grace period. */
+    /**
+     * Returns a warning that holds granted by the old cluster may outlast the restore grace period.
+     */
     String gracePeriodWarning(long graceMillis) {
         long longestReservationMillis =
                 snapshot.locks().stream()

@@ -52,7 +52,10 @@ final class RunCommand implements Callable<Integer> {
     /** The client's request timeout, which is long enough for several elections. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
-    /** The minimum session TTL. When the lock is being lost, the command's processes have only a tenth of the TTL to exit after they are killed. */
+    /**
+     * The minimum session TTL. When the lock is being lost, the command's processes have only a
+     * tenth of the TTL to exit after they are killed.
+     */
     private static final Duration MIN_TTL = Duration.ofSeconds(2);
 
     private static final int MAX_EXIT_CODE = 255;

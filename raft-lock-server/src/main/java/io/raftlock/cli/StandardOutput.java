@@ -60,7 +60,8 @@ final class StandardOutput extends OutputStream {
 
     /**
      * Returns the exit code for the process: the command's exit code, unless the command succeeded
-     * but its output was lost. Reports a failed write on standard error, unless the output is a pipe or a socket.
+     * but its output was lost. Reports a failed write on standard error, unless the output is a
+     * pipe or a socket.
      */
     int exitCode(int commandExitCode) {
         if (failure == null

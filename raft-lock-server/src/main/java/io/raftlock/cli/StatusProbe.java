@@ -23,7 +23,9 @@ final class StatusProbe implements AutoCloseable {
     private final NodeCalls calls;
 
     /**
-     * Whether this program's network and TLS code is known to be loaded, because a round of queries has finished or a node has responded promptly. Written by both the calling thread and the event loop.
+     * Whether this program's network and TLS code is known to be loaded, because a round of queries
+     * has finished or a node has responded promptly. Written by both the calling thread and the
+     * event loop.
      */
     private volatile boolean isWarm;
 
@@ -147,10 +149,10 @@ final class StatusProbe implements AutoCloseable {
     }
 
     /**
-     * Sends a request once {@code status} has arrived, so that its TLS handshake does not delay the status request.
-     * The result is empty if the node does not support the request. If two attempts get no
-     * response, the future fails instead, because an empty result would make a slow node look as if
-     * it ran an older version, and its health would not be checked.
+     * Sends a request once {@code status} has arrived, so that its TLS handshake does not delay the
+     * status request. The result is empty if the node does not support the request. If two attempts
+     * get no response, the future fails instead, because an empty result would make a slow node
+     * look as if it ran an older version, and its health would not be checked.
      */
     private <T extends Response> CompletableFuture<Optional<T>> askDetail(
             CompletableFuture<Response> status,

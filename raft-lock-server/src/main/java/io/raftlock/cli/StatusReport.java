@@ -25,7 +25,8 @@ record StatusReport(List<NodeAnswer> answers) {
     }
 
     /**
-     * Returns a copy without unreachable non-members. Such nodes are queried because a configuration file still lists a removed member until someone edits the file.
+     * Returns a copy without unreachable non-members. Such nodes are queried because a
+     * configuration file still lists a removed member until someone edits the file.
      */
     StatusReport withoutFormerMembers() {
         RaftMembership members = membership();
@@ -79,7 +80,8 @@ record StatusReport(List<NodeAnswer> answers) {
 
     /**
      * Returns the cluster's health according to the leader, or to the follower that reported the
-     * leader. If that node runs an older version that does not report health, the health is derived from which members responded. Empty if there is no leader.
+     * leader. If that node runs an older version that does not report health, the health is derived
+     * from which members responded. Empty if there is no leader.
      */
     Optional<ClusterHealth> health() {
         return leader().flatMap(

@@ -75,7 +75,8 @@ final class TransferCommand extends LeaderCommand {
 
     /**
      * Returns the leader's id from the replicated membership. This avoids a status request, which
-     * makes a node summarize its whole state. Empty if the cluster records no member ids, which is the case while any member runs version 0.1.
+     * makes a node summarize its whole state. Empty if the cluster records no member ids, which is
+     * the case while any member runs version 0.1.
      */
     private static Optional<String> leaderFromMembership(LeaderCalls leader, String secret)
             throws InterruptedException {

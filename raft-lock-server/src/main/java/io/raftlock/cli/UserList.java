@@ -22,9 +22,7 @@ record UserList(List<User> users) {
         List<User> page;
         do {
             String cursor = users.isEmpty() ? "" : users.get(users.size() - 1).name();
-            page =
-                    leader.ask(new Request.ListUsers(secret, cursor), Response.Users.class)
-                            .users();
+            page = leader.ask(new Request.ListUsers(secret, cursor), Response.Users.class).users();
             users.addAll(page);
         } while (!page.isEmpty());
         return new UserList(users);

@@ -96,7 +96,9 @@ final class HostLogger extends LegacyAbstractLogger {
                                 name, String.valueOf(message), () -> text, nowMillis);
         if (!isNoise) {
             LogQueue.SHARED.submit(
-                    name, isWarningOrError, () -> delegate.atLevel(level).setCause(thrown).log(text));
+                    name,
+                    isWarningOrError,
+                    () -> delegate.atLevel(level).setCause(thrown).log(text));
         }
     }
 

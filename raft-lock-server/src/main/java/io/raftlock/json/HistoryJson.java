@@ -69,7 +69,8 @@ public final class HistoryJson {
                 gap.fromMillis() == 0
                         ? "before " + endTime
                         : "between " + timeFormat.apply(gap.fromMillis()) + " and " + endTime;
-        String deletedSuffix = " that ended up to " + endTime + " were deleted, by age or for space.";
+        String deletedSuffix =
+                " that ended up to " + endTime + " were deleted, by age or for space.";
         return switch (gap.kind()) {
             case NOT_RECORDED ->
                     "Holds that ended "

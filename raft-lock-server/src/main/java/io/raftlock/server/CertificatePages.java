@@ -28,8 +28,8 @@ final class CertificatePages implements AdminPages, MeterBinder {
 
     /**
      * Returns the node's health, with any certificate warnings appended to its text. The warnings
-     * do not affect whether the node counts as serving, because open connections
-     * keep working with an expired certificate.
+     * do not affect whether the node counts as serving, because open connections keep working with
+     * an expired certificate.
      */
     @Override
     public Health health() {

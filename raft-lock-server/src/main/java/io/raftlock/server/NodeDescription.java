@@ -29,7 +29,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Describes this node to clients. Requests for its status or the member list can be slow, so they are handled on dedicated threads. */
+/**
+ * Describes this node to clients. Requests for its status or the member list can be slow, so they
+ * are handled on dedicated threads.
+ */
 final class NodeDescription implements NodeFacts, AutoCloseable {
     private static final int MAX_QUEUED_REQUESTS = 64;
     private static final long IDLE_SECONDS = 10;
@@ -178,7 +181,8 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
         try {
             executor.execute(() -> callback.accept(query.get()));
         } catch (RejectedExecutionException queueFull) {
-            callback.accept(new Response.Refused(ErrorCode.BUSY, "too many status requests at once"));
+            callback.accept(
+                    new Response.Refused(ErrorCode.BUSY, "too many status requests at once"));
         }
     }
 

@@ -288,8 +288,8 @@ public final class ColumnGuard {
     }
 
     /**
-     * Throws if there are more values than the assignments have placeholders. MariaDB's driver ignores surplus parameters,
-     * so a surplus value would be bound in place of the row's key.
+     * Throws if there are more values than the assignments have placeholders. MariaDB's driver
+     * ignores surplus parameters, so a surplus value would be bound in place of the row's key.
      */
     private static void requireNoSurplusValues(
             PreparedStatement update, int boundCount, String assignments, int valueCount)

@@ -15,7 +15,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Rejects stale fencing tokens in a service that receives a token with each request. The highest
- * token seen for each lock, called the lock's <em>mark</em>, is kept in memory. Safe for use by several threads.
+ * token seen for each lock, called the lock's <em>mark</em>, is kept in memory. Safe for use by
+ * several threads.
  *
  * <pre>{@code
  * long balance = marks.call(read.lockName(), read.token(), () -> load(read));
@@ -32,9 +33,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * forgotten, and its value becomes the minimum token for every lock that has no mark. A stale token
  * is therefore never accepted. A valid token can be rejected, but only if its lock has no mark,
  * because the lock is new to this instance or its mark has been forgotten. The token's holder must
- * then acquire the lock from
- * the cluster again. If the holder's client caches the lock, the holder must first return it to the cluster
- * by using it once with a {@code cacheFor} of zero.
+ * then acquire the lock from the cluster again. If the holder's client caches the lock, the holder
+ * must first return it to the cluster by using it once with a {@code cacheFor} of zero.
  *
  * <p>Use one instance per cluster, because tokens of different clusters cannot be compared.
  */

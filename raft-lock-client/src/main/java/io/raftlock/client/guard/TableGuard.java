@@ -29,10 +29,9 @@ import java.util.Objects;
  *
  * <p>Call {@code check} first in the transaction, so that the transaction reads what earlier
  * holders have committed. In MySQL and MariaDB, any read before the check establishes a snapshot
- * that may
- * miss their writes. Until the transaction ends, checks of the same lock wait, so no write of an
- * earlier holder can come after that of a later one. The same token is accepted repeatedly, so a
- * holder may run many transactions.
+ * that may miss their writes. Until the transaction ends, checks of the same lock wait, so no write
+ * of an earlier holder can come after that of a later one. The same token is accepted repeatedly,
+ * so a holder may run many transactions.
  *
  * <p>The guard is safe at every isolation level. Above READ COMMITTED, a check that had to wait may
  * end with the database's serialization failure, as any write may: retry the transaction.
@@ -154,7 +153,8 @@ public final class TableGuard {
         }
     }
 
-    private boolean executeRaise(Connection connection, Dialect dialect, Object key, FencingToken token)
+    private boolean executeRaise(
+            Connection connection, Dialect dialect, Object key, FencingToken token)
             throws SQLException {
         String statement = dialect.raise(tokenColumn.table().quoted(connection));
         try (PreparedStatement raise = connection.prepareStatement(statement)) {

@@ -11,8 +11,8 @@ record TokenColumn(SqlName table, KeyColumns keyColumns, SqlName column) {
 
     /**
      * Returns the highest token that a row has seen, or empty if there is no such row. A NULL token
-     * is returned as 0.
-     * Locks the row, because a plain read in REPEATABLE READ may return an old value.
+     * is returned as 0. Locks the row, because a plain read in REPEATABLE READ may return an old
+     * value.
      */
     OptionalLong read(Connection connection, RowKey key) throws SQLException {
         return select(connection, key, " FOR UPDATE");

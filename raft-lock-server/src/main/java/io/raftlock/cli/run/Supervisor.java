@@ -147,8 +147,8 @@ final class Supervisor {
 
     /**
      * Waits up to {@link #POLL_INTERVAL} for a signal, and forwards the signals that the job has
-     * not received. A signal that was broadcast to every process has already reached the job, unless
-     * one of the job's processes has left this JVM's cgroup.
+     * not received. A signal that was broadcast to every process has already reached the job,
+     * unless one of the job's processes has left this JVM's cgroup.
      */
     private void forwardSignals(Job job) throws IOException, InterruptedException {
         Optional<ReceivedSignal> received = control.awaitSignal(POLL_INTERVAL);

@@ -104,8 +104,8 @@ final class ApiError extends RuntimeException {
     }
 
     /**
-     * Returns the error to report if an earlier step of the request may have taken effect. The result is
-     * {@code OUTCOME_UNKNOWN}, except that {@code SESSION_EXPIRED} is returned unchanged.
+     * Returns the error to report if an earlier step of the request may have taken effect. The
+     * result is {@code OUTCOME_UNKNOWN}, except that {@code SESSION_EXPIRED} is returned unchanged.
      */
     ApiError asUnknownOutcome() {
         return is(ErrorCode.SESSION_EXPIRED) || is(Code.OUTCOME_UNKNOWN)

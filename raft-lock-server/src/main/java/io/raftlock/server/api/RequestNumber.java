@@ -11,7 +11,8 @@ record RequestNumber(long value) {
      * Derives the request number.
      *
      * @param field the name of the field that contains the caller's request id
-     * @param operation a description of the operation, which is hashed into the number so that an id reused for another operation is not mistaken for a retry
+     * @param operation a description of the operation, which is hashed into the number so that an
+     *     id reused for another operation is not mistaken for a retry
      */
     static RequestNumber of(Fields fields, String field, String operation) {
         return new RequestNumber(HttpNumbers.of(id(fields, field), operation));

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Everything that a node needs to act for a session. The HTTP caller keeps this key and sends it with
- * its requests, so that no node has to store it.
+ * Everything that a node needs to act for a session. The HTTP caller keeps this key and sends it
+ * with its requests, so that no node has to store it.
  */
 record SessionKey(SessionId id, SessionSecret secret, long ttlMillis) {
     private static final Pattern KEY_PATTERN =

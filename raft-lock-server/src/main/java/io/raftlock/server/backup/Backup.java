@@ -95,7 +95,8 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
             throw new BackupException(
                     "%s is %s: use a file written by \"raft-lock backup\""
                             .formatted(
-                                    fileName, head.length == 0 ? "empty" : "not a raft-lock backup"));
+                                    fileName,
+                                    head.length == 0 ? "empty" : "not a raft-lock backup"));
         }
         int format = Byte.toUnsignedInt(bytes.get(Long.BYTES));
         if (format > FORMAT) {
@@ -106,7 +107,8 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
         }
     }
 
-    private static Backup read(String fileName, ByteBuffer bytes) throws IOException, BackupException {
+    private static Backup read(String fileName, ByteBuffer bytes)
+            throws IOException, BackupException {
         int checksumOffset = bytes.remaining() - Integer.BYTES;
         CRC32C checksum = new CRC32C();
         checksum.update(bytes.slice(0, checksumOffset));
@@ -117,7 +119,9 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
                 new DataInputStream(
                         new ByteBufInputStream(
                                 Unpooled.wrappedBuffer(
-                                        bytes.slice(Long.BYTES + 1, checksumOffset - Long.BYTES - 1))))) {
+                                        bytes.slice(
+                                                Long.BYTES + 1,
+                                                checksumOffset - Long.BYTES - 1))))) {
             return new Backup(
                     in.readUTF(),
                     Instant.ofEpochMilli(in.readLong()),
@@ -131,7 +135,8 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
         }
     }
 
-    private static BackupException damagedFileException(String fileName, @Nullable Exception cause) {
+    private static BackupException damagedFileException(
+            String fileName, @Nullable Exception cause) {
         return new BackupException(
                 "%s is truncated or damaged: copy it here again, or use an older backup"
                         .formatted(fileName),

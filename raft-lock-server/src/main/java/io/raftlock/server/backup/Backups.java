@@ -82,7 +82,8 @@ public final class Backups implements AutoCloseable {
     public void read(Request.ReadBackup request, Consumer<Response> responder) {
         if (request.backup() != 0) {
             runOnBackupThread(
-                    () -> responder.accept(readPart(request.backup(), request.offset())), responder);
+                    () -> responder.accept(readPart(request.backup(), request.offset())),
+                    responder);
         } else if (log.isLeading()) {
             log.confirmLeadership(
                     isConfirmed -> {

@@ -18,8 +18,8 @@ import java.util.OptionalLong;
  *
  * <p>The state is built from a <em>copy</em> of the lost cluster's state: a backup, or the disk of
  * a surviving node. New tokens must exceed all that the lost cluster issued, including those issued
- * after the copy was made, so their starting point (the <em>epoch base</em>) is derived from the wall
- * clock.
+ * after the copy was made, so their starting point (the <em>epoch base</em>) is derived from the
+ * wall clock.
  */
 public final class FirstState {
     private static final long YEAR_2020_SECONDS = 1_577_836_800;
@@ -72,7 +72,10 @@ public final class FirstState {
         return Math.max(Math.max(issued, boundFromCopy), above.orElse(0));
     }
 
-    /** Returns an upper bound on the tokens that a cluster had issued by the given time, unless its epoch base was set ahead of the clock, for example with {@code --above}. */
+    /**
+     * Returns an upper bound on the tokens that a cluster had issued by the given time, unless its
+     * epoch base was set ahead of the clock, for example with {@code --above}.
+     */
     public static long tokensBefore(Instant time) {
         long seconds = time.getEpochSecond() - YEAR_2020_SECONDS;
         long fraction = ((long) time.getNano() << TOKEN_BITS_PER_SECOND) / 1_000_000_000;

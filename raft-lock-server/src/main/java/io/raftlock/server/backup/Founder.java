@@ -116,10 +116,10 @@ public final class Founder implements AutoCloseable {
 
     /**
      * Prepares a temporary embedded node to issue higher tokens than any cluster has issued so far.
-     * A new node gets an epoch base derived from the clock, as a restored cluster does, but no restore grace period. An
-     * existing node keeps its state, and its log skips ahead to an index that yields such tokens.
-     * Does nothing if the cluster has other members or the data is damaged; startup reports the
-     * damage.
+     * A new node gets an epoch base derived from the clock, as a restored cluster does, but no
+     * restore grace period. An existing node keeps its state, and its log skips ahead to an index
+     * that yields such tokens. Does nothing if the cluster has other members or the data is
+     * damaged; startup reports the damage.
      */
     public void raiseTokensToClock() throws NodeStartException {
         if (config.members().size() > 1) {

@@ -92,7 +92,10 @@ final class SpoolFile implements AutoCloseable {
         return wasReadToEnd;
     }
 
-    /** Closes the file if it has been idle for at least {@code timeoutNanos}, and returns whether it did so. */
+    /**
+     * Closes the file if it has been idle for at least {@code timeoutNanos}, and returns whether it
+     * did so.
+     */
     boolean closeIfIdle(long timeoutNanos) {
         boolean isIdle = System.nanoTime() - lastUsedNanos >= timeoutNanos;
         if (isIdle) {

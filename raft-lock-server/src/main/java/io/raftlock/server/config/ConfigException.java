@@ -36,7 +36,8 @@ public final class ConfigException extends RuntimeException {
     }
 
     /**
-     * Returns the same error, prefixed with the file and line of the key. Pass 0 as the line if it is unknown, or if the key is not in the file.
+     * Returns the same error, prefixed with the file and line of the key. Pass 0 as the line if it
+     * is unknown, or if the key is not in the file.
      */
     public ConfigException in(Path file, int line) {
         String location = line == 0 ? file.toString() : file + ":" + line;

@@ -57,7 +57,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads only the members, for a command that contacts the nodes. The other values are not checked, because they might use variables that are not set in the command's environment.
+     * Reads only the members, for a command that contacts the nodes. The other values are not
+     * checked, because they might use variables that are not set in the command's environment.
      *
      * @throws ConfigException if the file cannot be read or its members are wrong
      */

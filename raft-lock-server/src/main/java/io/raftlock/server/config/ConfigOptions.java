@@ -9,7 +9,8 @@ import java.util.TreeSet;
 
 /**
  * The configuration of a node as supplied by an application: the keys of the YAML file, with dots
- * between levels, such as {@code session.min-ttl} and {@code members[0].id}. Environment variables in the values are not expanded.
+ * between levels, such as {@code session.min-ttl} and {@code members[0].id}. Environment variables
+ * in the values are not expanded.
  */
 public final class ConfigOptions {
     private final Map<String, String> options;

@@ -106,14 +106,19 @@ final class ConfigVariables {
     }
 
     /**
-     * Returns a warning for each variable that looks like a misspelled key. An unknown variable is not an error, because CLI commands, scripts and Kubernetes also use the prefix {@code RAFT_LOCK_}.
+     * Returns a warning for each variable that looks like a misspelled key. An unknown variable is
+     * not an error, because CLI commands, scripts and Kubernetes also use the prefix {@code
+     * RAFT_LOCK_}.
      */
     List<String> warnings(Set<String> variableNames) {
         List<String> warnings = new ArrayList<>();
         for (String name : variableNames.stream().sorted().toList()) {
             List<String> similarNames =
                     KEYS.stream()
-                            .filter(key -> startsWithFirstWordOf(name, key) || isTypoOf(name, nameOf(key)))
+                            .filter(
+                                    key ->
+                                            startsWithFirstWordOf(name, key)
+                                                    || isTypoOf(name, nameOf(key)))
                             .map(ConfigVariables::nameOf)
                             .toList();
             if (!similarNames.isEmpty()

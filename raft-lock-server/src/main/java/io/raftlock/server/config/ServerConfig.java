@@ -158,11 +158,12 @@ public record ServerConfig(
     /**
      * Bounds on the load of a node.
      *
-     * @param connections the maximum number of client connections; at the limit, a new connection evicts an
-     *     unauthenticated connection, or is refused
+     * @param connections the maximum number of client connections; at the limit, a new connection
+     *     evicts an unauthenticated connection, or is refused
      * @param outstandingCommands the maximum number of commands in flight; beyond that clients are
      *     told to retry later
-     * @param lowDiskMib free disk space below which the node gives up leadership; 0 disables this check
+     * @param lowDiskMib free disk space below which the node gives up leadership; 0 disables this
+     *     check
      */
     public record Limits(int connections, int outstandingCommands, int lowDiskMib) {
         public Limits {

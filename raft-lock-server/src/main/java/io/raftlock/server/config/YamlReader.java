@@ -85,7 +85,10 @@ final class YamlReader {
         config.set(key, parser.hasToken(JsonToken.VALUE_NULL) ? null : parser.getText());
     }
 
-    /** Returns the keys in {@link ConfigKeys} that start with the prefix, with the prefix removed. List indexes in the prefix, such as {@code [0]}, match {@code []}. */
+    /**
+     * Returns the keys in {@link ConfigKeys} that start with the prefix, with the prefix removed.
+     * List indexes in the prefix, such as {@code [0]}, match {@code []}.
+     */
     private static List<String> declaredSuffixes(String prefix) {
         String normalizedPrefix = prefix.replaceAll("\\[[0-9]+]", "[]");
         return ConfigKeys.names().stream()

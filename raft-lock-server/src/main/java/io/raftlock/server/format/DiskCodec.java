@@ -87,7 +87,8 @@ final class DiskCodec extends RecordCodec<FieldReader, FieldWriter, IOException>
     }
 
     private void writeQuota(FieldWriter out, Quota quota) throws IOException {
-        // Write the scope, name and resource as usual. The limit is an int, but is stored as a long.
+        // Write the scope, name and resource as usual. The limit is an int, but is stored as a
+        // long.
         writeFirst(out, quota, 3);
         int limit = quota.most();
         out.writeLong(limit);

@@ -25,9 +25,9 @@ import java.util.Map;
  * order.
  *
  * <p>A {@link Claim} is an acquire that holds or waits for a lock. The claim of a lock set appears
- * in the record of each lock in the set. Since format 6 ({@link Snapshot#LIFETIMES_FORMAT}), only the first of these records contains
- * the full claim. In every format the claim is decoded into a single object, so that the set's
- * names are not duplicated in memory for each lock.
+ * in the record of each lock in the set. Since format 6 ({@link Snapshot#LIFETIMES_FORMAT}), only
+ * the first of these records contains the full claim. In every format the claim is decoded into a
+ * single object, so that the set's names are not duplicated in memory for each lock.
  *
  * <p>A {@link Handover} is the extra state of a reservation (a hold without a session), or of a
  * hold that has replaced a reservation.
@@ -250,7 +250,9 @@ final class LockRecordCodec {
                 : new Handover(
                         in.readSharedText(),
                         in.readLong(),
-                        kind == HANDOVER ? null : readHold(in, lock, /* isReplacedReservation= */ true));
+                        kind == HANDOVER
+                                ? null
+                                : readHold(in, lock, /* isReplacedReservation= */ true));
     }
 
     private Claim readClaim(FieldReader in, LockName lock) throws IOException {

@@ -25,10 +25,12 @@ final class OptionsCodec {
 
     /** Set if the owner waits for the lock without a timeout. */
     private static final int UNTIMED = 8;
+
     private static final int CACHED = 16;
 
     /** Set if the acquire lists the cached locks that its owner is using while it waits. */
     private static final int IN_USE = 32;
+
     private static final int EXTRAS = 64;
     private static final int FLAGS_BEFORE_CACHING = MODE | MIN_HOLD | OTHER_LOCKS | UNTIMED;
 

@@ -21,6 +21,7 @@ final class OutcomeCodec {
 
     /** The outcome that reports the remaining count of a latch. */
     private static final int COUNTED = 10;
+
     private static final int OVER_QUOTA = 11;
     private static final int REFUSED_WITH_DETAIL = 12;
     private static final int TRANSACTED = 13;

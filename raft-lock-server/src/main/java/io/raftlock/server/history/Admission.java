@@ -9,9 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Decides whether an ended hold is stored in the history, and in which {@link Space} (a partition of the history store with its own size limit). The rate
- * limits use the cluster clock, so that a node that is catching up makes the same decisions as one
- * that kept up. Owned by the history thread.
+ * Decides whether an ended hold is stored in the history, and in which {@link Space} (a partition
+ * of the history store with its own size limit). The rate limits use the cluster clock, so that a
+ * node that is catching up makes the same decisions as one that kept up. Owned by the history
+ * thread.
  */
 final class Admission {
     /** The longest duration of a hold that counts as short. */
@@ -43,8 +44,7 @@ final class Admission {
 
     /**
      * For each lock whose hold was lost, the lowest fencing token that its next hold can have.
-     * Keyed by the
-     * hash of the lock's name.
+     * Keyed by the hash of the lock's name.
      */
     private final Map<Long, Long> nextTokenAfterLoss = new LinkedHashMap<>();
 

@@ -20,7 +20,10 @@ final class AppliedEntry {
     /** The lock name of each failed attempt to acquire. */
     final List<LockName> failedTries = new ArrayList<>(0);
 
-    /** The leader's report of the offset between its wall clock and the cluster clock, or null if the entry contains none. */
+    /**
+     * The leader's report of the offset between its wall clock and the cluster clock, or null if
+     * the entry contains none.
+     */
     Command.@Nullable AnnounceClock announcement;
 
     /** The log position that the state machine had reached before this entry. */

@@ -11,8 +11,7 @@ import java.util.function.LongSupplier;
 /**
  * Publishes the offset between the leader's wall clock and the cluster clock through the Raft log.
  * An instance serves one term. It announces the offset only after a hold has begun or ended, so an
- * idle cluster writes nothing. Owned by the
- * history thread.
+ * idle cluster writes nothing. Owned by the history thread.
  */
 final class ClockAnnouncer {
     /**

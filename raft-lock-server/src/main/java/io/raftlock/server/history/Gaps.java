@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The ranges of the Raft log whose holds are partly or wholly missing from the lock history. Times are on the cluster clock. Gaps are
- * merged to bound their number, so they may overstate what is missing but never understate it.
- * Owned by the history thread.
+ * The ranges of the Raft log whose holds are partly or wholly missing from the lock history. Times
+ * are on the cluster clock. Gaps are merged to bound their number, so they may overstate what is
+ * missing but never understate it. Owned by the history thread.
  */
 final class Gaps {
     static final int MAX_PER_KIND = 32;

@@ -171,8 +171,8 @@ final class HoldStore implements AutoCloseable {
     }
 
     /**
-     * Opens a cursor over the committed holds in one partition ({@link Space}), going backward from {@code id} (exclusive) or
-     * forward from it (inclusive).
+     * Opens a cursor over the committed holds in one partition ({@link Space}), going backward from
+     * {@code id} (exclusive) or forward from it (inclusive).
      */
     Cursor scan(Space space, HoldRecord.Id id, boolean isBackward) throws IOException {
         return new Cursor(HoldKey.prefix(space), false, id, isBackward).seekToStart();
@@ -234,7 +234,8 @@ final class HoldStore implements AutoCloseable {
         }
 
         /**
-         * Deletes the current hold, and returns its size in bytes. Must not be called on a cursor that uses the name index.
+         * Deletes the current hold, and returns its size in bytes. Must not be called on a cursor
+         * that uses the name index.
          */
         long delete() throws IOException {
             HoldKey holdKey = HoldKey.parse(rawKey);

@@ -47,7 +47,9 @@ public final class LockHistory implements AutoCloseable {
     private static final int MAX_SAMPLED_QUEUES = 1_000;
 
     /**
-     * The longest period that one sample of the locks' queue lengths may cover. If a sample is taken later than this, the excess time is not counted, because the queue lengths during that time are unknown.
+     * The longest period that one sample of the locks' queue lengths may cover. If a sample is
+     * taken later than this, the excess time is not counted, because the queue lengths during that
+     * time are unknown.
      */
     private static final long MAX_SAMPLE_MILLIS = 1_000;
 
@@ -91,6 +93,7 @@ public final class LockHistory implements AutoCloseable {
     /** The lock names of failed acquires that were answered without a Raft log entry. */
     private final BlockingQueue<LockName> unloggedFailures =
             new ArrayBlockingQueue<>(MAX_UNLOGGED_FAILURES);
+
     private volatile @Nullable ClockAnnouncer announcer;
     private volatile boolean isClosing;
 

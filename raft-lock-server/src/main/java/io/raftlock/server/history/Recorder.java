@@ -42,6 +42,7 @@ final class Recorder implements AutoCloseable {
 
     /** The cluster time of the last recorded entry. */
     private long clockMillis;
+
     private int uncommittedChanges;
 
     private Recorder(HoldStore store, long sizeBytes) throws IOException {
@@ -163,7 +164,10 @@ final class Recorder implements AutoCloseable {
                 Kind.NOT_RECORDED, afterPosition, lastPosition, clockMillis, toMillis, 0);
     }
 
-    /** Writes the pending changes, and deletes the oldest holds of each full {@link Space} (a partition of the store with its own size limit). */
+    /**
+     * Writes the pending changes, and deletes the oldest holds of each full {@link Space} (a
+     * partition of the store with its own size limit).
+     */
     void commit() throws IOException {
         writeBatch();
         for (Space space : Space.values()) {

@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 /** Finds one page of holds, newest first. Used once, by the history thread. */
 final class Search {
     /**
-     * The time budget for one page. The history thread cannot drain the {@link EntryQueue} while
-     * it searches, so a long search stops at this limit and continues on the next page.
+     * The time budget for one page. The history thread cannot drain the {@link EntryQueue} while it
+     * searches, so a long search stops at this limit and continues on the next page.
      */
     private static final long MAX_PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 

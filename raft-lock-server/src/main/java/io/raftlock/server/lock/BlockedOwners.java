@@ -101,7 +101,9 @@ final class BlockedOwners {
             }
         } else {
             Iterator<Owner> owners = blockedHolders.iterator();
-            for (int scannedCount = 0; scannedCount < maxSteps && owners.hasNext() && search.step(); scannedCount++) {
+            for (int scannedCount = 0;
+                    scannedCount < maxSteps && owners.hasNext() && search.step();
+                    scannedCount++) {
                 Owner owner = owners.next();
                 if (!owner.equals(requester)) {
                     holds.addAll(lock.grantsOf(owner));

@@ -103,8 +103,9 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
     }
 
     /**
-     * Returns the request number of the enclosing hold, or 0 if there is none. The enclosing hold is
-     * the newest one that the client's thread had when it made this request; see {@link ExtraTerm#NESTED_IN}.
+     * Returns the request number of the enclosing hold, or 0 if there is none. The enclosing hold
+     * is the newest one that the client's thread had when it made this request; see {@link
+     * ExtraTerm#NESTED_IN}.
      */
     long nestedIn() {
         return extras.get(ExtraTerm.NESTED_IN);

@@ -202,7 +202,12 @@ final class Claims {
         Recall forcedRecall = session.recalls().forcedRecall(number);
         if (forcedRecall != null) {
             session.recalls()
-                    .put(new Recall(number, hold.token(), forcedRecall.graceEndMillis(), /* isEnforced= */ true));
+                    .put(
+                            new Recall(
+                                    number,
+                                    hold.token(),
+                                    forcedRecall.graceEndMillis(),
+                                    /* isEnforced= */ true));
             // A late retry must not report a grant once the next owner has the lock.
             session.requests().update(number, new Outcome.Refused(ErrorCode.CANCELLED));
             // Clients of protocol version 1 receive no recalls, so tell the holder that its hold

@@ -61,12 +61,15 @@ public sealed interface Command {
     /** Clears the checkpoint of a session that is active again, restoring its full TTL. */
     record ResetTtl(SessionId session) implements Command {}
 
-    /** Deletes any latch, resized semaphore or reservation that is stored under this name, on behalf of an operator. */
+    /**
+     * Deletes any latch, resized semaphore or reservation that is stored under this name, on behalf
+     * of an operator.
+     */
     record ForceDelete(LockName name) implements Command {}
 
     /**
-     * Ends the lock's holds that have this token and have reached their time limit on the cluster clock. Holds
-     * share a token only if they were granted together.
+     * Ends the lock's holds that have this token and have reached their time limit on the cluster
+     * clock. Holds share a token only if they were granted together.
      */
     record ExpireHold(LockName name, long token) implements Command {}
 
@@ -365,7 +368,10 @@ public sealed interface Command {
         SET_KEY_LIMITS(34, Snapshot.LIFETIMES_FORMAT, SetKeyLimits.class),
         ATTRIBUTED(35, Snapshot.NESTING_FORMAT, Attributed.class),
         ANNOUNCE_CLOCK(36, Snapshot.NESTING_FORMAT, AnnounceClock.class),
-        /** Sets the limits for Redis keys, along with a default restore grace period that differs from their maximum TTL. */
+        /**
+         * Sets the limits for Redis keys, along with a default restore grace period that differs
+         * from their maximum TTL.
+         */
         SET_KEY_LIMITS_WITH_GRACE(37, Snapshot.NESTING_FORMAT, SetKeyLimits.class),
         MALFORMED(0, 1, Malformed.class);
 

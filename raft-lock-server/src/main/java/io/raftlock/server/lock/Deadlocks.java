@@ -23,9 +23,8 @@ import java.util.Set;
  *
  * <p>The search follows only holders that are themselves waiting, and never walks a queue. All
  * waiters for a shared lock wait for the same holders, so of the requests ahead in the queue, only
- * the largest matters. Lock
- * sets ahead in the queue of a mutex do not matter at all, because they can be bypassed: see {@link
- * SetPassing}.
+ * the largest matters. Lock sets ahead in the queue of a mutex do not matter at all, because they
+ * can be bypassed: see {@link SetPassing}.
  */
 final class Deadlocks {
     /**
@@ -228,7 +227,9 @@ final class Deadlocks {
             Path path = frontier.remove();
             if (path.end == requester && path.link != null) {
                 ArrayDeque<Link> links = new ArrayDeque<>();
-                for (Path current = path; current != null && current.link != null; current = current.previous) {
+                for (Path current = path;
+                        current != null && current.link != null;
+                        current = current.previous) {
                     links.addFirst(current.link);
                 }
                 return List.copyOf(links);

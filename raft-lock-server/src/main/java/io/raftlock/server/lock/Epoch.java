@@ -18,7 +18,9 @@ final class Epoch {
     }
 
     /**
-     * Returns the token that a reservation gets in a restored cluster. This token was never issued by a grant and exceeds all earlier tokens, so validation reports the reservation's old token as stale.
+     * Returns the token that a reservation gets in a restored cluster. This token was never issued
+     * by a grant and exceeds all earlier tokens, so validation reports the reservation's old token
+     * as stale.
      */
     static long tokenOfRestoredReservation(long base) {
         return base + 1;

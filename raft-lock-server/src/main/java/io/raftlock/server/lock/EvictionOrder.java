@@ -10,7 +10,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Chooses the latch to evict: the oldest one of the client with the most evictable latches. This way, a client that keeps creating latches and counting them down to zero causes its own latches to be evicted, rather than those of other clients.
+ * Chooses the latch to evict: the oldest one of the client with the most evictable latches. This
+ * way, a client that keeps creating latches and counting them down to zero causes its own latches
+ * to be evicted, rather than those of other clients.
  */
 final class EvictionOrder {
     private record ClientCount(int latches, String client) {}

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param token the fencing token, derived from the position of the grant in the log
  * @param sinceMillis when the hold began on the cluster clock; 0 if it is unknown
  * @param deadlineMillis the cluster time from which the leader may end the hold; 0 for never
- * @param spare the range of fencing tokens most recently issued to the client for reacquiring a cached lock
+ * @param spare the range of fencing tokens most recently issued to the client for reacquiring a
+ *     cached lock
  * @param handover the extra state of a reservation, or of a hold that replaced one; null for other
  *     holds, and if the cluster's log format is older than version 6
  */
@@ -136,8 +137,8 @@ public record Grant(
     /**
      * Returns a reservation that replaces this hold and keeps its fencing token.
      *
-     * @param client the client whose quota the reservation counts against; null before log format 6,
-     *     which does not record it
+     * @param client the client whose quota the reservation counts against; null before log format
+     *     6, which does not record it
      */
     Grant toReservation(long untilMillis, long secret, @Nullable String client) {
         return new Grant(

@@ -60,7 +60,9 @@ public final class Inventory {
     }
 
     /**
-     * Copies the locks whose sequence numbers are greater than {@code sequence} until the array is full, and returns how many were copied. Locks are numbered in the order of their creation; see {@link LockChunks#copyAfter}.
+     * Copies the locks whose sequence numbers are greater than {@code sequence} until the array is
+     * full, and returns how many were copied. Locks are numbered in the order of their creation;
+     * see {@link LockChunks#copyAfter}.
      */
     int copyAfter(long sequence, Lock[] destination) {
         return locks.copyAfter(sequence, destination);

@@ -255,7 +255,8 @@ final class KeyCommands {
         String client = session.usage().name();
         switch (change.action()) {
             case TAKE -> locks.add(newKey(position, name, client, change.value(), endMillis));
-            case REPLACE -> update(name, key -> replaceValue(position, key, change.value(), endMillis));
+            case REPLACE ->
+                    update(name, key -> replaceValue(position, key, change.value(), endMillis));
             case DELETE -> claims.endKey(position, Objects.requireNonNull(holdOf(name)));
             case EXPIRE -> update(name, key -> key.withDeadline(endMillis));
             case PROLONG ->
@@ -299,7 +300,13 @@ final class KeyCommands {
     private Grant newKey(
             LogPosition position, LockName name, String client, Bytes value, long endMillis) {
         Grant key =
-                Grant.key(name, claims.tokenAt(position), claims.clockMillis(), endMillis, client, value);
+                Grant.key(
+                        name,
+                        claims.tokenAt(position),
+                        claims.clockMillis(),
+                        endMillis,
+                        client,
+                        value);
         claims.reports().granted(key.claim());
         return key;
     }

@@ -7,13 +7,16 @@ import io.raftlock.protocol.LockName;
  *
  * @param count the initial count
  * @param remaining the current count; 0 if the latch is open
- * @param client the client that first counted it down; empty if that happened before version 6 of the log format
+ * @param client the client that first counted it down; empty if that happened before version 6 of
+ *     the log format
  * @param deadlineMillis when it is deleted, on the cluster clock; 0 for never
  */
 public record LatchRecord(
         LockName name, int count, int remaining, String client, long deadlineMillis) {
 
-    /** Creates a latch without a client or deadline, as stored before version 6 of the log format. */
+    /**
+     * Creates a latch without a client or deadline, as stored before version 6 of the log format.
+     */
     public LatchRecord(LockName name, int count, int remaining) {
         this(name, count, remaining, "", 0);
     }

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The deadlock search used before log format 6, since replaced by {@link Deadlocks}. It walks queues,
- * and therefore gives up when they are long. Its decisions must never change, because old log entries must replay with the same results; see {@link Rules}.
+ * The deadlock search used before log format 6, since replaced by {@link Deadlocks}. It walks
+ * queues, and therefore gives up when they are long. Its decisions must never change, because old
+ * log entries must replay with the same results; see {@link Rules}.
  */
 final class LegacyDeadlocks {
     /** The maximum number of holds and waits to visit. Larger deadlocks go undetected. */

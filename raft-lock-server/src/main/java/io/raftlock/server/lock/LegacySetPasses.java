@@ -13,8 +13,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
- * The rules of log format 6 for letting a request bypass ("pass") a waiting lock set, kept so that old
- * logs replay unchanged. Bypasses are allowed in <i>rounds</i>, separated by <i>pauses</i> that
+ * The rules of log format 6 for letting a request bypass ("pass") a waiting lock set, kept so that
+ * old logs replay unchanged. Bypasses are allowed in <i>rounds</i>, separated by <i>pauses</i> that
  * give the set a chance to be granted. {@link SetPassing} has the current rules.
  */
 final class LegacySetPasses {
@@ -30,7 +30,8 @@ final class LegacySetPasses {
     /**
      * Creates the rules for one state machine.
      *
-     * @param reviewScheduler schedules another check of the waiters for the given cluster time, at which a pause ends
+     * @param reviewScheduler schedules another check of the waiters for the given cluster time, at
+     *     which a pause ends
      */
     LegacySetPasses(
             Locks locks,
@@ -69,7 +70,8 @@ final class LegacySetPasses {
         Set<Claim> sets = queues.setsAhead(claim, search);
         List<SetPass> newStates = new ArrayList<>();
         for (Claim set : sets) {
-            SetPass pass = stateAfterBypass(set, claim, claims.tokenAt(position), claims.clockMillis());
+            SetPass pass =
+                    stateAfterBypass(set, claim, claims.tokenAt(position), claims.clockMillis());
             // An owner that waits without a timeout may bypass even during a pause. It cannot
             // release its locks while it waits, so delaying it would not help the set.
             boolean isPaused = pass == null;

@@ -37,7 +37,10 @@ final class Lock {
     /** Null if nobody waits, as for most locks. */
     private final @Nullable FairQueue waiters;
 
-    /** Whether nobody holds the lock. The constructor computes this, because creating the next version can modify the shared holds. */
+    /**
+     * Whether nobody holds the lock. The constructor computes this, because creating the next
+     * version can modify the shared holds.
+     */
     private final boolean isFree;
 
     /**

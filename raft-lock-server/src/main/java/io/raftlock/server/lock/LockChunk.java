@@ -26,7 +26,10 @@ final class LockChunk {
         return locks[index];
     }
 
-    /** Copies the locks whose sequence number is greater than {@code sequence}, stopping if the destination is full. Returns the number of locks copied. */
+    /**
+     * Copies the locks whose sequence number is greater than {@code sequence}, stopping if the
+     * destination is full. Returns the number of locks copied.
+     */
     int copyAfter(long sequence, Lock[] destination, int offset) {
         int from = 0;
         while (from < locks.length && locks[from].sequence() <= sequence) {

@@ -98,7 +98,9 @@ final class LockChunks {
     }
 
     /**
-     * Copies the locks whose sequence number is greater than {@code sequence}, stopping if the destination is full. Returns the number of locks copied. The given sequence number need not belong to an existing lock.
+     * Copies the locks whose sequence number is greater than {@code sequence}, stopping if the
+     * destination is full. Returns the number of locks copied. The given sequence number need not
+     * belong to an existing lock.
      */
     int copyAfter(long sequence, Lock[] destination) {
         int count = 0;

@@ -26,6 +26,7 @@ final class LockCommands {
 
     /** Lets a request bypass lock sets that are waiting for a lock that its caller holds. */
     private final SetPassing setPassing;
+
     private final StoredCommands storedCommands;
     private final ReservationCommands reservations;
     private final KeyCommands keys;
@@ -76,7 +77,8 @@ final class LockCommands {
         Request.Numbered request = command.request();
         return switch (request.operation()) {
             case ACQUIRE -> acquire(position, session, (Request.Acquire) request, command.extras());
-            case CANCEL_ACQUIRE -> cancelAcquire(position, session, (Request.CancelAcquire) request);
+            case CANCEL_ACQUIRE ->
+                    cancelAcquire(position, session, (Request.CancelAcquire) request);
             case RELEASE -> release(position, session, (Request.Release) request);
             case EXTEND_HOLD -> extendHold(session, (Request.ExtendHold) request);
             case DETACH_HOLD -> reservations.detach(session, (Request.DetachHold) request);
@@ -85,7 +87,8 @@ final class LockCommands {
             case RENEW_TOKENS -> renewTokens(session, (Request.RenewTokens) request);
             case RESIZE -> {
                 endExpired(position, command.used());
-                yield storedCommands.resize(position, session, (Request.ResizeWithLifetime) request);
+                yield storedCommands.resize(
+                        position, session, (Request.ResizeWithLifetime) request);
             }
             case COUNT_DOWN -> {
                 endExpired(position, command.used());
@@ -199,7 +202,8 @@ final class LockCommands {
         return new Outcome.Queued(locks.enqueue(claim));
     }
 
-    private Outcome cancelAcquire(LogPosition position, Session session, Request.CancelAcquire cancel) {
+    private Outcome cancelAcquire(
+            LogPosition position, Session session, Request.CancelAcquire cancel) {
         Outcome.Refused cancelled = new Outcome.Refused(ErrorCode.CANCELLED);
         Claim claim = session.claim(cancel.acquireNumber());
         if (claim == null) {

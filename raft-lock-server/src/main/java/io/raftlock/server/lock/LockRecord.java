@@ -8,7 +8,8 @@ import java.util.List;
 /**
  * The state of a lock as of one log position.
  *
- * @param holds the holds, oldest first; a mutex has at most one, and none while it is kept free for a lock set that is waiting for another lock
+ * @param holds the holds, oldest first; a mutex has at most one, and none while it is kept free for
+ *     a lock set that is waiting for another lock
  * @param waiters the waiters in the order of the queue
  * @param inheritedLimit the permit count that a semaphore inherited from its oldest claim when its
  *     {@link SemaphoreLimit} was deleted; otherwise 0. It applies while the semaphore stays in use,

@@ -41,7 +41,10 @@ public final class LockScan {
 
     private final Map<SessionId, ClientMetadata> clients = new LinkedHashMap<>();
 
-    /** The summaries made in the second read, for the locks that are mutable or whose holder has no open session. A summary is empty if its lock no longer existed. */
+    /**
+     * The summaries made in the second read, for the locks that are mutable or whose holder has no
+     * open session. A summary is empty if its lock no longer existed.
+     */
     private final Map<Lock, Optional<LockSummary>> rereadSummaries = new LinkedHashMap<>();
 
     private LockScan(long startCursor) {
@@ -91,6 +94,7 @@ public final class LockScan {
 
     /**
      * Offers the scanned locks until the page is full, oldest first. Does not access the state.
+     *
      * @param filter selects the locks to offer
      * @param addToPage adds a lock to the page, or returns false if the page is full
      * @return the next cursor, or empty at the end
@@ -98,7 +102,8 @@ public final class LockScan {
     public OptionalLong offer(Predicate<LockName> filter, Predicate<LockSummary> addToPage) {
         long cursor = startCursor;
         for (int index = 0; index < count; index++) {
-            if (filter.test(locks[index].name()) && !summary(locks[index]).map(addToPage::test).orElse(true)) {
+            if (filter.test(locks[index].name())
+                    && !summary(locks[index]).map(addToPage::test).orElse(true)) {
                 return OptionalLong.of(cursor);
             }
             cursor = locks[index].sequence();

@@ -34,6 +34,7 @@ public final class LockStateMachine {
 
     /** Lets a request bypass lock sets that are waiting for a lock that its caller holds. */
     private final SetPassing setPassing;
+
     private final Quotas quotas;
     private final Inventory inventory;
     private final HoldReports reports;
@@ -148,7 +149,8 @@ public final class LockStateMachine {
             case OPEN_SESSION, OPEN_SESSION_OF_USER ->
                     sessionCommands.openSession(
                             position, (Command.OpenSession) command, isInGracePeriod());
-            case CLOSE_SESSION -> sessionCommands.closeSession(position, (Command.CloseSession) command);
+            case CLOSE_SESSION ->
+                    sessionCommands.closeSession(position, (Command.CloseSession) command);
             case EXPIRE_SESSION ->
                     sessionCommands.expireSession(position, (Command.ExpireSession) command);
             case CHECKPOINT_TTL -> sessionCommands.checkpointTtl((Command.CheckpointTtl) command);
@@ -172,7 +174,9 @@ public final class LockStateMachine {
                     applyOnce(position, (Command.Numbered) command);
             case EXPIRE_HOLD -> claims.expireHold(position, (Command.ExpireHold) command);
             case FORCE_DELETE ->
-                    lockCommands.stored().forceDelete(position, ((Command.ForceDelete) command).name());
+                    lockCommands
+                            .stored()
+                            .forceDelete(position, ((Command.ForceDelete) command).name());
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
                     recalls.forceRelease((Command.ForceRelease) command, clockMillis, notices);
             case SET_QUOTA, SET_QUOTA_OF_STORED -> quotas.set(((Command.SetQuota) command).quota());
@@ -181,7 +185,8 @@ public final class LockStateMachine {
             case STAMP -> doDeferredWork(position);
             case RAISE_FORMAT -> raiseFormat(position, (Command.RaiseFormat) command);
             case SET_MEMBERSHIP -> setMembership(position, (Command.SetMembership) command);
-            case RESTART_GRACE -> sessionCommands.restartGrace(position, (Command.RestartGrace) command);
+            case RESTART_GRACE ->
+                    sessionCommands.restartGrace(position, (Command.RestartGrace) command);
             case CHANGE_USER -> sessionCommands.changeUser(position, (Command.ChangeUser) command);
             case ATTRIBUTED -> {
                 reports.attribute((Command.Attributed) command);
@@ -289,21 +294,23 @@ public final class LockStateMachine {
     /**
      * Returns the session's {@linkplain Recall recalls} to include in a keep-alive response.
      *
-     * @param pageSelector selects the page, modulo the number of pages, if the recalls do not fit into one response; see {@link SessionRecalls#forKeepAlive}
+     * @param pageSelector selects the page, modulo the number of pages, if the recalls do not fit
+     *     into one response; see {@link SessionRecalls#forKeepAlive}
      */
     public List<Recall> recalls(SessionId id, long pageSelector) {
         return recalls(id, pageSelector, SessionRecalls.MAX_PER_KEEP_ALIVE);
     }
 
-    /**
-     * Like {@link #recalls(SessionId, long)}, with the given page size.
-     */
+    /** Like {@link #recalls(SessionId, long)}, with the given page size. */
     public List<Recall> recalls(SessionId id, long pageSelector, int pageSize) {
         Session session = sessions.find(id);
         return session == null ? List.of() : session.recalls().forKeepAlive(pageSelector, pageSize);
     }
 
-    /** Returns the spare tokens of a cached hold, with which its client can reacquire the lock locally. Returns none once the hold has been recalled. */
+    /**
+     * Returns the spare tokens of a cached hold, with which its client can reacquire the lock
+     * locally. Returns none once the hold has been recalled.
+     */
     public SpareTokens spareTokens(Grant hold) {
         Claim claim = hold.claim();
         return hold.isCached() && sessions.get(claim.session()).recalls().of(claim.number()) == null

@@ -40,7 +40,10 @@ final class LockTotals {
         return deadlines;
     }
 
-    /** Returns the index of the state that belongs to no session: reservations, latches and resized semaphores. */
+    /**
+     * Returns the index of the state that belongs to no session: reservations, latches and resized
+     * semaphores.
+     */
     StoredIndex stored() {
         return stored;
     }

@@ -41,12 +41,18 @@ final class Locks {
     /** Waiters that the current command may have put into a wait cycle with a lock set. */
     private final List<Claim> newlyBlockedWaiters = new ArrayList<>();
 
-    /** The locks whose grants were deferred because a log entry's work budget ran out; see {@link Deferred#admissions}. */
+    /**
+     * The locks whose grants were deferred because a log entry's work budget ran out; see {@link
+     * Deferred#admissions}.
+     */
     private final LinkedHashSet<LockName> deferred = new LinkedHashSet<>();
 
     private int freeCount;
 
-    /** Incremented by each snapshot. State from an earlier generation may be shared with a snapshot, and is copied before it is modified; see {@link FairQueue}. */
+    /**
+     * Incremented by each snapshot. State from an earlier generation may be shared with a snapshot,
+     * and is copied before it is modified; see {@link FairQueue}.
+     */
     private long generation;
 
     /** Creates the grant for a waiter whose turn has come. */
@@ -80,7 +86,9 @@ final class Locks {
         totals.prefixes().track(prefix, byName.values(), totals.stored());
     }
 
-    /** Copies as many of the locks after the given sequence number as fit, and returns their count. */
+    /**
+     * Copies as many of the locks after the given sequence number as fit, and returns their count.
+     */
     int copyAfter(long sequence, Lock[] destination) {
         return inOrder.copyAfter(sequence, destination);
     }
@@ -171,7 +179,10 @@ final class Locks {
         return get(claim.name()).grantOf(claim);
     }
 
-    /** Returns an equal request that shares its {@link LockName} instance with the lock in the table, or the request itself if the table has no such lock. */
+    /**
+     * Returns an equal request that shares its {@link LockName} instance with the lock in the
+     * table, or the request itself if the table has no such lock.
+     */
     LockRequest withCanonicalName(LockRequest request) {
         Lock lock = byName.get(request.name());
         return lock == null
@@ -306,7 +317,9 @@ final class Locks {
         }
     }
 
-    /** Grants a waiter its locks regardless of its position in their queues. The locks must be free. */
+    /**
+     * Grants a waiter its locks regardless of its position in their queues. The locks must be free.
+     */
     void grantOutOfTurn(Grant grant) {
         dequeue(grant.claim());
         add(grant);
@@ -337,7 +350,10 @@ final class Locks {
         }
     }
 
-    /** Grants the lock to the waiters that can hold it now. Does nothing if the lock is not in the table. */
+    /**
+     * Grants the lock to the waiters that can hold it now. Does nothing if the lock is not in the
+     * table.
+     */
     void admit(LockName name, Admission admission) {
         Lock lock = byName.get(name);
         if (lock != null) {
@@ -354,7 +370,9 @@ final class Locks {
      */
     private void admitAndStore(Lock oldVersion, Lock newVersion, Admission admission) {
         Lock current = newVersion;
-        for (Claim next = current.grantableWaiter(); next != null; next = current.grantableWaiter()) {
+        for (Claim next = current.grantableWaiter();
+                next != null;
+                next = current.grantableWaiter()) {
             if (next.isLockSet() && !isNextElsewhere(next, current.name())) {
                 break;
             }

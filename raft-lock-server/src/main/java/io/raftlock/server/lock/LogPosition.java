@@ -2,7 +2,8 @@ package io.raftlock.server.lock;
 
 /**
  * The position of a command in the log: the index of its entry, and its slot in that entry.
- * Positions increase along the log, even across leader changes; a grant's fencing token is derived from its position.
+ * Positions increase along the log, even across leader changes; a grant's fencing token is derived
+ * from its position.
  */
 public record LogPosition(long value) {
     private static final int SLOT_BITS = 12;

@@ -42,7 +42,8 @@ final class Recalls {
     /**
      * Issues the log entry's unused positions as spare tokens to the holds that asked for them.
      * Spare tokens exceed every token granted in the entry, so a hold that has already ended must
-     * not get any. If the lock has waiters, a hold gets tokens only if it is a {@linkplain Claim#isProxy proxy} for several callers in its client. Such a hold is then recalled at once.
+     * not get any. If the lock has waiters, a hold gets tokens only if it is a {@linkplain
+     * Claim#isProxy proxy} for several callers in its client. Such a hold is then recalled at once.
      */
     void issueSpareTokens(SpareTokens spareTokens, List<Notice> notices) {
         List<Notice> recallNotices = new ArrayList<>(0);

@@ -1,10 +1,11 @@
 package io.raftlock.server.lock;
 
 /**
- * The state machine behavior that depends on the cluster's <i>format</i>, the version of its log entries and snapshots. An entry is applied by the rules of the format that
- * the cluster had at the entry's position, so that old logs replay to the same state, and members of
- * different versions agree during an upgrade. Each method describes the current rule, and what the
- * older formats do instead.
+ * The state machine behavior that depends on the cluster's <i>format</i>, the version of its log
+ * entries and snapshots. An entry is applied by the rules of the format that the cluster had at the
+ * entry's position, so that old logs replay to the same state, and members of different versions
+ * agree during an upgrade. Each method describes the current rule, and what the older formats do
+ * instead.
  */
 final class Rules {
     private int format;
@@ -97,7 +98,8 @@ final class Rules {
 
     /**
      * Whether a reservation (a hold without a session) records its client and minimum hold time, in
-     * a {@link Handover}. Before format 6, a reservation counts against no quota, a hold that replaces it does not inherit its minimum hold time, and cancelling that hold frees the lock.
+     * a {@link Handover}. Before format 6, a reservation counts against no quota, a hold that
+     * replaces it does not inherit its minimum hold time, and cancelling that hold frees the lock.
      */
     boolean tracksHandovers() {
         return isAtLeastFormat6();

@@ -8,7 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 
 /**
- * The permit counts of resized semaphores. Each overrides the count that clients declare, and is kept even when its semaphore is not in use.
+ * The permit counts of resized semaphores. Each overrides the count that clients declare, and is
+ * kept even when its semaphore is not in use.
  */
 final class SemaphoreLimits {
     private final LinkedHashMap<LockName, SemaphoreLimit> byName = new LinkedHashMap<>();

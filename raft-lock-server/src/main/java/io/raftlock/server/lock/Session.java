@@ -55,7 +55,10 @@ final class Session {
     private final TreeSet<Claim> waits = new TreeSet<>(BY_NUMBER);
     private final HoldsByOwner holdsByOwner = new HoldsByOwner(holds);
 
-    /** How many of the holds and waits are {@linkplain Claim#isProxy proxies}, which act for a queue of callers inside the client. */
+    /**
+     * How many of the holds and waits are {@linkplain Claim#isProxy proxies}, which act for a queue
+     * of callers inside the client.
+     */
     private int proxyCount;
 
     Session(
@@ -126,7 +129,10 @@ final class Session {
         return lastCommand;
     }
 
-    /** Records a command and discards any TTL checkpoint, since a command proves that the session is alive. */
+    /**
+     * Records a command and discards any TTL checkpoint, since a command proves that the session is
+     * alive.
+     */
     void touch(LogPosition position) {
         lastCommand = position.value();
         deadlineMillis = 0;
@@ -224,7 +230,9 @@ final class Session {
         return List.copyOf(waits);
     }
 
-    /** Returns up to {@code maxCount} claims: waits before holds, each in the order of the requests. */
+    /**
+     * Returns up to {@code maxCount} claims: waits before holds, each in the order of the requests.
+     */
     List<Claim> claims(int maxCount) {
         return Stream.concat(waits.stream(), holds.stream()).limit(maxCount).toList();
     }
@@ -238,8 +246,8 @@ final class Session {
     /**
      * Returns the request number above which this session's waits may delay the release of the
      * hold. Normally this is the hold's own number, because the holder can only be blocked in a
-     * later request. If the session has {@linkplain Claim#isProxy proxies}, the result is 0, because the
-     * holder may be queued in its client behind a proxy that was sent earlier.
+     * later request. If the session has {@linkplain Claim#isProxy proxies}, the result is 0,
+     * because the holder may be queued in its client behind a proxy that was sent earlier.
      */
     long lowerBoundOfDelayingWaits(Claim hold) {
         return proxyCount > 0 ? 0 : hold.number();
@@ -276,9 +284,7 @@ final class Session {
         return metadata.name().equals(KeyLimits.CLIENT_NAME);
     }
 
-    /**
-     * Returns a view of the waits whose request numbers are in the given range.
-     */
+    /** Returns a view of the waits whose request numbers are in the given range. */
     Collection<Claim> waitsBetween(long fromExclusive, long toInclusive) {
         return waits.subSet(searchKey(fromExclusive), false, searchKey(toInclusive), true);
     }

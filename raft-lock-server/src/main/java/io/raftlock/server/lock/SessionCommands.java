@@ -96,7 +96,10 @@ final class SessionCommands {
         return new Outcome.SessionClosed();
     }
 
-    /** Expires the session. The command is stale, and has no effect, if the session has ended or has had another command applied since the leader proposed the expiry. */
+    /**
+     * Expires the session. The command is stale, and has no effect, if the session has ended or has
+     * had another command applied since the leader proposed the expiry.
+     */
     Outcome expireSession(LogPosition position, Command.ExpireSession expire) {
         Session session = sessions.find(expire.session());
         if (session == null || session.lastCommand() != expire.lastCommand()) {
@@ -106,7 +109,10 @@ final class SessionCommands {
         return new Outcome.Done();
     }
 
-    /** Records when a silent session's TTL ends, so that a new leader does not restart the TTL in full. */
+    /**
+     * Records when a silent session's TTL ends, so that a new leader does not restart the TTL in
+     * full.
+     */
     Outcome checkpointTtl(Command.CheckpointTtl checkpoint) {
         Session session = sessions.find(checkpoint.session());
         if (session == null
@@ -142,8 +148,10 @@ final class SessionCommands {
         User oldUser = access.find(change.name());
         Outcome outcome = access.change(epoch.numberAt(position), change, sessions.size() > 0);
         if (change instanceof UserChange.Revoke) {
-            List<Session> userSessions = oldUser == null ? List.of() : sessions.ofUser(oldUser.id());
-            claims.denyWaits(position, access, rules.revokesPerUser() ? userSessions : sessions.all());
+            List<Session> userSessions =
+                    oldUser == null ? List.of() : sessions.ofUser(oldUser.id());
+            claims.denyWaits(
+                    position, access, rules.revokesPerUser() ? userSessions : sessions.all());
         } else if (oldUser != null && access.find(oldUser.id()) == null) {
             claims.reports().recordRemovedUser(oldUser);
             end(position, sessions.ofUser(oldUser.id()), EndReason.SESSION_CLOSED);

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  */
 final class SessionRecalls {
     /**
-     * The maximum number of pending recalls in a keep-alive response. The same limit applies separately to the {@linkplain Recall#isEnforced enforced} recalls that a session retains.
+     * The maximum number of pending recalls in a keep-alive response. The same limit applies
+     * separately to the {@linkplain Recall#isEnforced enforced} recalls that a session retains.
      */
     static final int MAX_PER_KEEP_ALIVE = InternalLimits.FORCED_RELEASES_KEPT;
 

@@ -15,7 +15,8 @@ import java.util.List;
  * @param deadlineMillis the cluster time at which the TTL ends, according to a {@link
  *     Command.CheckpointTtl}; 0 without a checkpoint
  * @param answeredUpTo the request number up to which the client has acknowledged all answers
- * @param answers the answers to the requests numbered above {@code answeredUpTo}, in ascending order
+ * @param answers the answers to the requests numbered above {@code answeredUpTo}, in ascending
+ *     order
  */
 public record SessionRecord(
         SessionId id,

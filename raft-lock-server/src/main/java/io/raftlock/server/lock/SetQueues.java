@@ -44,7 +44,8 @@ final class SetQueues {
     }
 
     /**
-     * Whether the lock set waits, directly or indirectly, for a hold that might not be released until {@code claim} is granted, such as a hold of the claim's owner.
+     * Whether the lock set waits, directly or indirectly, for a hold that might not be released
+     * until {@code claim} is granted, such as a hold of the claim's owner.
      *
      * @param scope determines which requests are assumed to delay the release of a hold
      */

@@ -13,19 +13,23 @@ import java.util.stream.IntStream;
 /**
  * Limits how often requests may bypass a waiting lock set (a request for several locks at once).
  * {@link SetPassing} considers a request for a bypass if the request's session holds a lock that
- * the set is waiting for.
- * But that lock may be held by a different caller in the session, so unlimited bypasses could
- * starve the set. Owned by the state machine.
+ * the set is waiting for. But that lock may be held by a different caller in the session, so
+ * unlimited bypasses could starve the set. Owned by the state machine.
  *
- * <p>Bypasses are therefore allowed in <i>rounds</i>, which are guaranteed to end: see {@link #allowsBypass}.
- * A round is followed by a <i>pause</i>, in which requests wait so that the set can be granted. If
- * the set is still waiting after a pause, a caller that holds one of its locks may be unable to finish without another of them, so a new round begins.
+ * <p>Bypasses are therefore allowed in <i>rounds</i>, which are guaranteed to end: see {@link
+ * #allowsBypass}. A round is followed by a <i>pause</i>, in which requests wait so that the set can
+ * be granted. If the set is still waiting after a pause, a caller that holds one of its locks may
+ * be unable to finish without another of them, so a new round begins.
  *
- * <p>Pauses grow until they are long enough for callers that need no further lock to finish and release their holds. The growth depends on how long callers were seen to be active: the length of the
- * last round, and how far holds lasted into the pause. Idle time in one pause therefore does not
- * inflate the next.
+ * <p>Pauses grow until they are long enough for callers that need no further lock to finish and
+ * release their holds. The growth depends on how long callers were seen to be active: the length of
+ * the last round, and how far holds lasted into the pause. Idle time in one pause therefore does
+ * not inflate the next.
  *
- * <p>A {@link SetPass} stores the current round or pause of one set. Its {@link SetPass#lastPassMillis} is the time at which that round or pause began, and its {@link SetPass#passedLocks} marks the locks that are excluded from the name-order rule of {@link #allowsBypass}.
+ * <p>A {@link SetPass} stores the current round or pause of one set. Its {@link
+ * SetPass#lastPassMillis} is the time at which that round or pause began, and its {@link
+ * SetPass#passedLocks} marks the locks that are excluded from the name-order rule of {@link
+ * #allowsBypass}.
  */
 final class SetRounds {
     private static final long FIRST_PAUSE_MILLIS = 50;
@@ -179,7 +183,8 @@ final class SetRounds {
                     (round.passedLocks() & (1 << index)) == 0
                             && lock.name().compareTo(firstRequested) < 0;
             if (!set.equals(lock.head())
-                    || (hold != null && (keepsRoundOpen(round, hold, isNewRequest) || isInNameOrder))) {
+                    || (hold != null
+                            && (keepsRoundOpen(round, hold, isNewRequest) || isInNameOrder))) {
                 return true;
             }
         }

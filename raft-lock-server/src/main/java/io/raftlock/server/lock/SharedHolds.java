@@ -20,7 +20,10 @@ final class SharedHolds {
     private final LockMode.Kind kind;
     private final int limit;
 
-    /** Whether {@link #limit} was taken from the semaphore's oldest claim when the permit count set by a resize was deleted. See {@link LockRecord#inheritedLimit}. */
+    /**
+     * Whether {@link #limit} was taken from the semaphore's oldest claim when the permit count set
+     * by a resize was deleted. See {@link LockRecord#inheritedLimit}.
+     */
     private final boolean isLimitInherited;
 
     private final long generation;

@@ -75,8 +75,8 @@ final class StoredCommands {
      * Sets the total number of permits of a semaphore that is in use, and grants or refuses the
      * affected waiters.
      *
-     * @param isInherited whether the number comes from the semaphore's oldest claim, because a resize
-     *     was undone; see {@link LockRecord#inheritedLimit}
+     * @param isInherited whether the number comes from the semaphore's oldest claim, because a
+     *     resize was undone; see {@link LockRecord#inheritedLimit}
      */
     private void setPermits(LogPosition position, LockName name, int permits, boolean isInherited) {
         Lock lock = locks.find(name);
@@ -108,7 +108,8 @@ final class StoredCommands {
 
     // -- latches
 
-    Outcome countDown(LogPosition position, Session session, Request.CountDownWithLifetime countDown) {
+    Outcome countDown(
+            LogPosition position, Session session, Request.CountDownWithLifetime countDown) {
         LockName name = countDown.name();
         if (!RequestBounds.isCount(countDown.count())
                 || countDown.by() < 0

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Indexes all {@link StoredEntry stored entries} by name and deadline, counts them, and charges
- * them to the quotas of their clients and name prefixes. The index is derived from the tables that own the
- * entries.
+ * them to the quotas of their clients and name prefixes. The index is derived from the tables that
+ * own the entries.
  */
 final class StoredIndex {
     private static final Comparator<StoredEntry> BY_NAME =

@@ -32,7 +32,8 @@ public final class Survivors {
     }
 
     /**
-     * Returns the latches that have been counted down. A backup in an older format may also contain latches that were only read; those are omitted.
+     * Returns the latches that have been counted down. A backup in an older format may also contain
+     * latches that were only read; those are omitted.
      */
     public List<LatchRecord> latches() {
         return backup.latches().stream()

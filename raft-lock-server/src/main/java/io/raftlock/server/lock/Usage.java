@@ -29,8 +29,7 @@ final class Usage {
 
     /**
      * Returns how much of the resource is in use. The result is 0 for resources that the leader
-     * counts outside the state machine, such as
-     * connections.
+     * counts outside the state machine, such as connections.
      */
     int of(Quota.Resource resource) {
         return byCode[resource.code()];

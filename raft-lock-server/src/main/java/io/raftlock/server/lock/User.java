@@ -8,8 +8,7 @@ import java.util.List;
  * A user and its rights.
  *
  * @param id the log position of the command that set the secret. Sessions refer to their user by
- * this
- *     id, so no session outlives the secret with which it was opened
+ *     this id, so no session outlives the secret with which it was opened
  * @param secretHash empty for a user who authenticates with a certificate
  * @param rights the rights in the order in which they were granted
  */

@@ -67,7 +67,10 @@ final class WaitWalk {
         this.scope = scope;
     }
 
-    /** Whether the lock set waits, directly or indirectly, for a hold that might not be released until the request is granted. */
+    /**
+     * Whether the lock set waits, directly or indirectly, for a hold that might not be released
+     * until the request is granted.
+     */
     boolean waitsFor(Claim set, Claim request) {
         return anyMatch(set, wait -> false, hold -> mayDelayRelease(request, hold));
     }

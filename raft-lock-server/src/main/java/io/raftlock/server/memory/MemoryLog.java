@@ -26,8 +26,8 @@ import java.util.function.LongUnaryOperator;
 
 /**
  * The in-memory log of a single-member cluster. It applies each entry to the state machine and then
- * discards the entry. Owned by one thread, to
- * which other threads post their proposals. Any thread may read the state.
+ * discards the entry. Owned by one thread, to which other threads post their proposals. Any thread
+ * may read the state.
  */
 public final class MemoryLog implements ReplicatedLog {
     static final String MEMBER = "memory";

@@ -58,7 +58,10 @@ final class AcquireWatches {
             this.visibility = visibility;
         }
 
-        /** Records that a caller is waiting at the gateway. If there are more gateways than a cluster can have members, the least recently recorded one is dropped. */
+        /**
+         * Records that a caller is waiting at the gateway. If there are more gateways than a
+         * cluster can have members, the least recently recorded one is dropped.
+         */
         void callerWaitsAt(ClientConnection gateway) {
             gateways.remove(gateway);
             gateways.add(gateway);

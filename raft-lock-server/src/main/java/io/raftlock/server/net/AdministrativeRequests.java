@@ -249,8 +249,9 @@ final class AdministrativeRequests {
         }
 
         /**
-         * Raises the log format if all members are reachable and support the new format. The format that an unreachable member last reported cannot be trusted, because that member may restart with
-         * the old release.
+         * Raises the log format if all members are reachable and support the new format. The format
+         * that an unreachable member last reported cannot be trusted, because that member may
+         * restart with the old release.
          */
         private void raiseFormat(int newestFormat, Response cluster) {
             List<String> unreachableIds =
@@ -284,7 +285,10 @@ final class AdministrativeRequests {
         }
 
         void listQuotas(Request.ListQuotas listRequest) {
-            answer(log.isLeading() ? quotaPage(listRequest.skip(), connection.version()) : answers.notLeader());
+            answer(
+                    log.isLeading()
+                            ? quotaPage(listRequest.skip(), connection.version())
+                            : answers.notLeader());
         }
 
         void endSession(Request.EndSession end) {

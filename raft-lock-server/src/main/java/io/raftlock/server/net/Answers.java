@@ -24,9 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/**
- * Builds and sends the responses to clients. For use by any thread, except where noted.
- */
+/** Builds and sends the responses to clients. For use by any thread, except where noted. */
 final class Answers {
     private final NodeFacts facts;
     private final ReplicatedLog log;
@@ -70,7 +68,8 @@ final class Answers {
             case NOT_LEADER -> connection.send(callId, notLeader());
             case BUSY -> connection.send(callId, refused(ErrorCode.BUSY));
             case UNKNOWN ->
-                    connection.send(callId, new Response.Unknown(((Verdict.Unknown) verdict).why()));
+                    connection.send(
+                            callId, new Response.Unknown(((Verdict.Unknown) verdict).why()));
         }
     }
 
@@ -91,7 +90,8 @@ final class Answers {
     }
 
     /**
-     * Responds to a confirmed keep-alive. The response includes the grants, ended acquires and recalls that the client may have missed.
+     * Responds to a confirmed keep-alive. The response includes the grants, ended acquires and
+     * recalls that the client may have missed.
      */
     void keptAlive(ClientConnection connection, RequestFrame frame, Request.KeepAlive request) {
         connection.send(fromState(frame, state -> keptAlive(connection, state, request)));
@@ -102,7 +102,8 @@ final class Answers {
         List<Response.Grant> grants = new ArrayList<>();
         List<Long> endedAcquireNumbers = new ArrayList<>();
         for (long number : request.pending()) {
-            ClaimState claim = uncollectedAcquires.recordPoll(connection, state, request.session(), number);
+            ClaimState claim =
+                    uncollectedAcquires.recordPoll(connection, state, request.session(), number);
             if (claim instanceof ClaimState.Holding holding) {
                 grants.add(
                         new Response.Grant(

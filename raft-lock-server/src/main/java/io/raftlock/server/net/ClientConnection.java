@@ -148,7 +148,9 @@ public final class ClientConnection {
     }
 
     /**
-     * Closes the connection unless the client soon replaces its expired session. Without this timeout, a connection to a dead host would linger for 15 minutes while TCP retransmits the message that announces the expiry.
+     * Closes the connection unless the client soon replaces its expired session. Without this
+     * timeout, a connection to a dead host would linger for 15 minutes while TCP retransmits the
+     * message that announces the expiry.
      */
     void sessionExpired(SessionId session) {
         if (isAttachedTo(session)) {
@@ -262,7 +264,8 @@ public final class ClientConnection {
     }
 
     /**
-     * Closes a silent connection unless it has a session, because a session may stay silent for its whole TTL.
+     * Closes a silent connection unless it has a session, because a session may stay silent for its
+     * whole TTL.
      */
     private void closeIfIdle() {
         Attachment current = attachment;

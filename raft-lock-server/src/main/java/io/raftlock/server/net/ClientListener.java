@@ -205,7 +205,8 @@ public final class ClientListener implements AutoCloseable {
     /**
      * Sets up the pipeline of a new connection.
      *
-     * @param stallGuard closes the connection if the client stalls, for example by never sending its first request
+     * @param stallGuard closes the connection if the client stalls, for example by never sending
+     *     its first request
      */
     private void addHandlers(
             Channel channel, ChannelHandler stallGuard, ChannelHandler requestHandler) {

@@ -72,7 +72,8 @@ final class ClientQuotas {
     }
 
     /**
-     * Counts a new connection of an open session. The connection is never refused, because a refusal would make the session lose its locks.
+     * Counts a new connection of an open session. The connection is never refused, because a
+     * refusal would make the session lose its locks.
      *
      * @param previousConnection the session's previous connection, which may be half-open; closed
      *     if the quota does not allow both

@@ -25,7 +25,8 @@ final class CommonFormat {
     private final NodeClock clock;
 
     /**
-     * When this node last became the leader. The initial value is far enough in the past that the discovery period has already ended.
+     * When this node last became the leader. The initial value is far enough in the past that the
+     * discovery period has already ended.
      */
     private volatile long leaderSinceNanos;
 

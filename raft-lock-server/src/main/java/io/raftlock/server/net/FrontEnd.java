@@ -97,7 +97,8 @@ public final class FrontEnd {
     }
 
     /**
-     * Pushes the result of a wait. For an HTTP acquire, the result goes to every gateway at which a caller is waiting, because the session may since have used a different gateway.
+     * Pushes the result of a wait. For an HTTP acquire, the result goes to every gateway at which a
+     * caller is waiting, because the session may since have used a different gateway.
      */
     private void waitEnded(SessionId session, long number, Response push) {
         List<ClientConnection> gateways = uncollected.gatewaysOf(session, number);
@@ -140,7 +141,10 @@ public final class FrontEnd {
         router.keys().setFailedTryObserver(history::failedUnlogged);
     }
 
-    /** Notifies {@link LockRequests} that the state has changed, and writes the frames queued since the last call. */
+    /**
+     * Notifies {@link LockRequests} that the state has changed, and writes the frames queued since
+     * the last call.
+     */
     void flush() {
         router.locks().stateChanged();
         flushes.flushAll();

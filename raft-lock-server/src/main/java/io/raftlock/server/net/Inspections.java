@@ -48,7 +48,10 @@ final class Inspections {
         this.acquireTimes = acquireTimes;
     }
 
-    /** Sets the observer of the time, in nanoseconds, that a listing spends on each read of the state. */
+    /**
+     * Sets the observer of the time, in nanoseconds, that a listing spends on each read of the
+     * state.
+     */
     void setListReadObserver(LongConsumer observer) {
         listReadObserver = observer;
     }
@@ -62,7 +65,8 @@ final class Inspections {
                 confirmed -> {
                     if (confirmed) {
                         Response response =
-                                queryAsCaller(connection, frame.request(), query, refusal -> refusal);
+                                queryAsCaller(
+                                        connection, frame.request(), query, refusal -> refusal);
                         connection.send(answers.fromState(frame, state -> response));
                     } else {
                         connection.send(frame.callId(), answers.notLeader());
@@ -76,8 +80,8 @@ final class Inspections {
 
     /**
      * Serves a query about past holds. A follower serves such queries only to fill gaps in the
-     * leader's history. The follower must be in contact with the leader, so that its copy of the users'
-     * rights is recent.
+     * leader's history. The follower must be in contact with the leader, so that its copy of the
+     * users' rights is recent.
      */
     void history(ClientConnection connection, RequestFrame frame) {
         Request request = frame.request();
@@ -136,7 +140,8 @@ final class Inspections {
             // Older CLI versions, and programs that use DescribeLock, would mistake the start of a
             // wait for the start of a hold.
             showsWaitTimes =
-                    connection.version() >= WAIT_TIMES_VERSION && request instanceof Request.Inspection;
+                    connection.version() >= WAIT_TIMES_VERSION
+                            && request instanceof Request.Inspection;
         }
 
         Response user() {

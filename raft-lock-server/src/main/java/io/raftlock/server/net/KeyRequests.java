@@ -71,7 +71,10 @@ final class KeyRequests {
      * and returns null.
      */
     private @Nullable Response answerOrPropose(
-            ClientConnection connection, long callId, Request.Transact request, LockStateMachine state) {
+            ClientConnection connection,
+            long callId,
+            Request.Transact request,
+            LockStateMachine state) {
         KeyResult result = resultIfReadOnly(state, request);
         if (result != null) {
             // Nothing changed, so none of these keys was granted.
@@ -100,7 +103,8 @@ final class KeyRequests {
         if (refusal != null) {
             connection.send(callId, refusal);
         } else if (!reads.submit(
-                new ConfirmedReads.Read(connection, callId, state -> versions(connection, request, state)))) {
+                new ConfirmedReads.Read(
+                        connection, callId, state -> versions(connection, request, state)))) {
             connection.send(callId, Answers.refused(ErrorCode.BUSY));
         }
     }
@@ -114,7 +118,8 @@ final class KeyRequests {
         }
         if (!state.keyReads().mayUse(request.session(), names)) {
             String user = state.userOf(request.session());
-            return permissions.denied(connection.caller(), RefusalText.mayNot(user, "acquire", names));
+            return permissions.denied(
+                    connection.caller(), RefusalText.mayNot(user, "acquire", names));
         }
         long nowMillis = clock.clusterMillis();
         return new Response.Versions(

@@ -136,7 +136,8 @@ record Listing(
     }
 
     /**
-     * Returns the cursor's position, which is 0 for an empty cursor, or a negative number if the cursor is malformed or lacks the prefix.
+     * Returns the cursor's position, which is 0 for an empty cursor, or a negative number if the
+     * cursor is malformed or lacks the prefix.
      */
     private static long position(String cursor, String cursorPrefix) {
         if (cursor.isEmpty()) {

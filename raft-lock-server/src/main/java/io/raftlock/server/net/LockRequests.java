@@ -40,8 +40,10 @@ final class LockRequests {
     private final CommonFormat format;
     private final Permissions permissions;
     private final ClientQuotas quotas;
+
     /** Offers commands to the log if the state has room for what they add. */
     private final MemoryGuard memory;
+
     private final DeferredTries deferredTries;
     private final Answers answers;
     private final UncollectedAcquires uncollectedAcquires;
@@ -148,7 +150,8 @@ final class LockRequests {
     }
 
     /**
-     * Removes from an acquire any options ("terms") that a member or the client is too old to support.
+     * Removes from an acquire any options ("terms") that a member or the client is too old to
+     * support.
      */
     private Command.Numbered withoutUnsupportedOptions(
             ClientConnection connection, Command.Numbered command) {
@@ -157,7 +160,8 @@ final class LockRequests {
         }
         LockRequest lock = request.lock();
         if (lock.terms().hasCaching()
-                && (OlderVersions.isVersion1(connection) || !format.supports(Snapshot.RECALLS_FORMAT))) {
+                && (OlderVersions.isVersion1(connection)
+                        || !format.supports(Snapshot.RECALLS_FORMAT))) {
             lock = lock.withCaching(false, List.of());
         }
         if (lock.terms().isUntimed() && !format.supports(Snapshot.KINDS_FORMAT)) {
@@ -180,13 +184,17 @@ final class LockRequests {
     }
 
     private void acquire(
-            ClientConnection connection, long callId, Command.Numbered command, Request.Acquire acquire) {
+            ClientConnection connection,
+            long callId,
+            Command.Numbered command,
+            Request.Acquire acquire) {
         boolean isOverHttp = HttpNumbers.isAcquire(acquire.number(), acquire.lock());
         if (isOverHttp) {
             Optional<Response> retryResponse =
                     log.read(
                             state ->
-                                    uncollectedAcquires.answerRetry(connection, state, acquire, answers));
+                                    uncollectedAcquires.answerRetry(
+                                            connection, state, acquire, answers));
             if (retryResponse.isPresent()) {
                 connection.send(callId, retryResponse.get());
                 return;

@@ -20,8 +20,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Enforces the memory limit of the replicated state by refusing commands that would grow the state once it has reached the limit. The leader decides before proposing, so the limit is not part of the replicated state. For
- * use by any thread.
+ * Enforces the memory limit of the replicated state by refusing commands that would grow the state
+ * once it has reached the limit. The leader decides before proposing, so the limit is not part of
+ * the replicated state. For use by any thread.
  */
 final class MemoryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryGuard.class);
@@ -54,7 +55,8 @@ final class MemoryGuard {
     }
 
     /**
-     * Records the state's footprint. Must be called after each change to the state, from within {@link ReplicatedLog#read}.
+     * Records the state's footprint. Must be called after each change to the state, from within
+     * {@link ReplicatedLog#read}.
      */
     void observe(LockStateMachine state) {
         baseBytes = state.footprintBytes() - completedBytes.sum();
@@ -63,7 +65,8 @@ final class MemoryGuard {
     /**
      * Passes the command to {@link ReplicatedLog#offer} if there is room for it. Otherwise the
      * command is refused or the client is told to retry, and the callback may run immediately, on
-     * the calling thread. If a command with a request number is refused, the refusal is recorded in the log, so that a delayed attempt cannot take effect; see {@link Refusals}.
+     * the calling thread. If a command with a request number is refused, the refusal is recorded in
+     * the log, so that a delayed attempt cannot take effect; see {@link Refusals}.
      */
     void offer(Command command, Consumer<Verdict> callback) {
         long bytes = maxBytesAdded(command);

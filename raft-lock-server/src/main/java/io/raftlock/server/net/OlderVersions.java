@@ -70,6 +70,7 @@ final class OlderVersions {
     /** Returns the refusal for exceeding a session or connection limit. */
     static Response sessionLimitRefusal(ClientConnection connection, String message) {
         return new Response.Refused(
-                isVersion1(connection) ? ErrorCode.TOO_MANY_SESSIONS : ErrorCode.LIMIT_REACHED, message);
+                isVersion1(connection) ? ErrorCode.TOO_MANY_SESSIONS : ErrorCode.LIMIT_REACHED,
+                message);
     }
 }

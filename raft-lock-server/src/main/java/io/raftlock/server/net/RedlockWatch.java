@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 /**
  * Warns about Redlock clients that treat the nodes as independent servers. Such a client sends the
  * same key and value to each node, and never gets a majority, because the nodes share one store in
- * which only the first attempt succeeds. Each node's Redis port opens its own
- * session for a client host, so the mistake shows up as the same acquire attempt in two sessions of
- * one host. For use by any thread.
+ * which only the first attempt succeeds. Each node's Redis port opens its own session for a client
+ * host, so the mistake shows up as the same acquire attempt in two sessions of one host. For use by
+ * any thread.
  */
 final class RedlockWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RedlockWatch.class);

@@ -177,7 +177,8 @@ public final class RequestRouter {
             case DESCRIBE_NODE -> connection.send(callId, facts.info());
             case DESCRIBE_REDIS_PORT ->
                     connection.send(callId, new Response.RedisPort(facts.redisAddress()));
-            case DESCRIBE_EXPOSURE -> connection.send(callId, new Response.Exposure(facts.exposure()));
+            case DESCRIBE_EXPOSURE ->
+                    connection.send(callId, new Response.Exposure(facts.exposure()));
 
             // Session and lock requests, served only by the leader.
             case OPEN_SESSION ->
@@ -191,7 +192,9 @@ public final class RequestRouter {
                     onLeader(
                             connection,
                             callId,
-                            () -> sessionCalls.attach(connection, callId, (Request.Attach) request));
+                            () ->
+                                    sessionCalls.attach(
+                                            connection, callId, (Request.Attach) request));
             case CLOSE_SESSION ->
                     onLeader(
                             connection,
@@ -201,13 +204,18 @@ public final class RequestRouter {
                                             connection, callId, (Request.CloseSession) request));
             case GIVE_UP_SESSION -> {
                 Request.CloseSession close = ((Request.GiveUpSession) request).close();
-                onLeader(connection, callId, () -> sessionCalls.giveUpSession(connection, callId, close));
+                onLeader(
+                        connection,
+                        callId,
+                        () -> sessionCalls.giveUpSession(connection, callId, close));
             }
             case KEEP_ALIVE ->
                     onLeader(
                             connection,
                             callId,
-                            () -> sessionCalls.keepAlive(connection, frame, (Request.KeepAlive) request));
+                            () ->
+                                    sessionCalls.keepAlive(
+                                            connection, frame, (Request.KeepAlive) request));
             case FIRST_ATTEMPT -> {
                 Request.Transact transact = ((Request.FirstAttempt) request).request();
                 if (checkLeader(connection, callId)
@@ -242,7 +250,10 @@ public final class RequestRouter {
 
             // Queries, whose results are limited to what the caller may inspect.
             case DESCRIBE ->
-                    inspect(connection, frame, view -> view.holder(((Request.Describe) request).name()));
+                    inspect(
+                            connection,
+                            frame,
+                            view -> view.holder(((Request.Describe) request).name()));
             case DESCRIBE_LOCK ->
                     inspect(
                             connection,
@@ -257,9 +268,15 @@ public final class RequestRouter {
             case LIST_LOCKS ->
                     list(connection, frame, listing -> listing.locks((Request.ListLocks) request));
             case LIST_STORED ->
-                    list(connection, frame, listing -> listing.stored((Request.ListStored) request));
+                    list(
+                            connection,
+                            frame,
+                            listing -> listing.stored((Request.ListStored) request));
             case DESCRIBE_WAITS ->
-                    list(connection, frame, listing -> listing.waits((Request.DescribeWaits) request));
+                    list(
+                            connection,
+                            frame,
+                            listing -> listing.waits((Request.DescribeWaits) request));
             case LIST_SESSIONS ->
                     list(
                             connection,
@@ -297,10 +314,14 @@ public final class RequestRouter {
                             connection, frame, call -> call.listUsers((Request.ListUsers) request));
             case LIST_QUOTAS ->
                     adminRequests.administer(
-                            connection, frame, call -> call.listQuotas((Request.ListQuotas) request));
+                            connection,
+                            frame,
+                            call -> call.listQuotas((Request.ListQuotas) request));
             case END_SESSION ->
                     adminRequests.administer(
-                            connection, frame, call -> call.endSession((Request.EndSession) request));
+                            connection,
+                            frame,
+                            call -> call.endSession((Request.EndSession) request));
             case CHANGE_MEMBERSHIP, READ_BACKUP, TRANSFER_LEADERSHIP ->
                     adminRequests.administer(connection, frame, call -> call.delegate(request));
 
@@ -335,7 +356,8 @@ public final class RequestRouter {
         }
     }
 
-    private void routeCallerLeft(ClientConnection connection, long callId, Request.CallerLeft request) {
+    private void routeCallerLeft(
+            ClientConnection connection, long callId, Request.CallerLeft request) {
         if (checkLeader(connection, callId)
                 && sessionCalls.checkAttached(connection, callId, request.session())) {
             answers.uncollectedAcquires().callerLeft(connection, request);
@@ -350,7 +372,8 @@ public final class RequestRouter {
         onLeader(connection, frame.callId(), () -> inspections.handle(connection, frame, query));
     }
 
-    private void list(ClientConnection connection, RequestFrame frame, Function<Listing, Response> query) {
+    private void list(
+            ClientConnection connection, RequestFrame frame, Function<Listing, Response> query) {
         inspect(connection, frame, view -> query.apply(view.listing()));
     }
 

@@ -19,8 +19,9 @@ import java.util.Optional;
 
 /**
  * Opens, attaches, keeps alive and closes sessions, on the leader. Requests arrive on the event
- * loops; the results of proposals ({@link Verdict}s) are delivered on the apply thread, and keep-alive results on the tick thread. In
- * each method, {@code connection} is the connection on which the request arrived.
+ * loops; the results of proposals ({@link Verdict}s) are delivered on the apply thread, and
+ * keep-alive results on the tick thread. In each method, {@code connection} is the connection on
+ * which the request arrived.
  */
 final class SessionCalls {
     private final NodeFacts facts;
@@ -98,19 +99,25 @@ final class SessionCalls {
             refuseUnauthenticated(connection, callId);
         } else if (outcome instanceof Outcome.Refused refused
                 && refused.code() == ErrorCode.LIMIT_REACHED) {
-            connection.send(callId, OlderVersions.sessionLimitRefusal(connection, refused.detail()));
+            connection.send(
+                    callId, OlderVersions.sessionLimitRefusal(connection, refused.detail()));
         } else {
             answers.answer(connection, callId, /* number= */ 0, verdict);
         }
     }
 
     private void refuseUnauthenticated(ClientConnection connection, long callId) {
-        connection.send(callId, permissions.denied(connection.caller(), connection.caller().authenticationFailure()));
+        connection.send(
+                callId,
+                permissions.denied(
+                        connection.caller(), connection.caller().authenticationFailure()));
     }
 
     void attach(ClientConnection connection, long callId, Request.Attach request) {
         if (log.read(state -> state.isSecretWrong(request.session(), request.secret()))) {
-            connection.send(callId, permissions.denied(connection.caller(), RefusalText.of(ErrorCode.DENIED)));
+            connection.send(
+                    callId,
+                    permissions.denied(connection.caller(), RefusalText.of(ErrorCode.DENIED)));
         } else if (log.read(state -> state.lastCommand(request.session()).isPresent())) {
             // The session is open, because the state keeps a last command only for open sessions.
             confirmAttach(connection, callId, request.session());
@@ -119,13 +126,19 @@ final class SessionCalls {
             // reporting the session as expired.
             keepAlives.ask(
                     request.session(),
-                    reply(connection, callId, request.session(), () -> attach(connection, callId, request)));
+                    reply(
+                            connection,
+                            callId,
+                            request.session(),
+                            () -> attach(connection, callId, request)));
         }
     }
 
     private void confirmAttach(ClientConnection connection, long callId, SessionId session) {
         log.read(state -> state.clientName(session))
-                .ifPresent(client -> quotas.readmit(connection, client, sessions.connectionOf(session)));
+                .ifPresent(
+                        client ->
+                                quotas.readmit(connection, client, sessions.connectionOf(session)));
         if (attach(connection, session)) {
             connection.send(callId, new Response.Attached(session));
             answers.repeatRecalls(connection, session);

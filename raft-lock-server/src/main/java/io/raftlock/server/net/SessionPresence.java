@@ -31,11 +31,12 @@ final class SessionPresence {
     }
 
     /**
-     * Records that the session sent a message on {@code sourceConnection}. Called on that connection's event
-     * loop.
+     * Records that the session sent a message on {@code sourceConnection}. Called on that
+     * connection's event loop.
      *
-     * <p>If the session has no connection, {@code sourceConnection} becomes its connection again. This happens
-     * when a delayed attach has replaced {@code sourceConnection} with a connection that then closed.
+     * <p>If the session has no connection, {@code sourceConnection} becomes its connection again.
+     * This happens when a delayed attach has replaced {@code sourceConnection} with a connection
+     * that then closed.
      */
     void messageReceived(ClientConnection sourceConnection, long leaderNanos) {
         lastHeardNanos = leaderNanos;

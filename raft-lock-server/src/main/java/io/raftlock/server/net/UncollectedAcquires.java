@@ -117,7 +117,9 @@ final class UncollectedAcquires {
         log.read(
                 state ->
                         watchIfUncollected(
-                                connection, state, new AcquireId(acquire.session(), acquire.number())));
+                                connection,
+                                state,
+                                new AcquireId(acquire.session(), acquire.number())));
     }
 
     private synchronized boolean watchIfUncollected(

@@ -17,8 +17,7 @@ public interface EntryObserver {
     /**
      * Called when an entry has been applied, before any client learns of its effects. All clients
      * wait meanwhile, as this runs on the apply thread. If this method throws, the node stops,
-     * since an
-     * audit must have no gaps.
+     * since an audit must have no gaps.
      *
      * <p>After a restart, the entries since the last snapshot are reported again. Entries that this
      * node received as part of a snapshot from the leader are never reported.

@@ -6,8 +6,7 @@ public interface FatalHandler {
     /**
      * Handles a fatal failure. Called on one of the node's own threads: normally once, but again if
      * another part of the node also fails. Implementations should stop the node at once, preferably
-     * by exiting the process: the node no longer responds, and
-     * only a restart helps.
+     * by exiting the process: the node no longer responds, and only a restart helps.
      *
      * @param message the message for the operator
      */

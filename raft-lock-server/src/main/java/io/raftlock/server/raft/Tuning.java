@@ -5,8 +5,8 @@ package io.raftlock.server.raft;
  *
  * @param electionTimeoutMillis how long a follower goes without hearing from its leader before it
  *     starts an election
- * @param electionDelayMillis the maximum jitter added to a candidate's wait for votes; a share
- *     of this jitter (a third, with the default timeout) is also added to the interval at which a
+ * @param electionDelayMillis the maximum jitter added to a candidate's wait for votes; a share of
+ *     this jitter (a third, with the default timeout) is also added to the interval at which a
  *     follower checks whether its leader has timed out
  * @param snapshotIntervalSeconds how often to check whether a snapshot is due, or 0 for never
  * @param snapshotMargin how many entries must be applied after a snapshot before the next is due

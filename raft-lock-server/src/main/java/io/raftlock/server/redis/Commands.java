@@ -17,8 +17,8 @@ import java.util.function.Function;
 /** Parses one connection's commands into tasks, and holds the connection's settings. */
 final class Commands {
     /**
-     * The Redis version reported to clients: the first in which both SET and DELEX support the IFEQ option. Libraries choose
-     * commands based on the reported version.
+     * The Redis version reported to clients: the first in which both SET and DELEX support the IFEQ
+     * option. Libraries choose commands based on the reported version.
      */
     private static final String REDIS_VERSION = "8.4.0";
 

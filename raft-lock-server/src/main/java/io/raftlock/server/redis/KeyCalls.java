@@ -200,7 +200,9 @@ final class KeyCalls {
         requireCount(4, 4);
         int key = key(1);
         long lastIndex = Words.integer(word(3));
-        if (Words.integer(word(2)) != 0 || lastIndex < 0 || lastIndex >= KeyTransaction.MAX_VALUE_BYTES) {
+        if (Words.integer(word(2)) != 0
+                || lastIndex < 0
+                || lastIndex >= KeyTransaction.MAX_VALUE_BYTES) {
             throw new UnsupportedScript("reads a part of a value other than its prefix");
         }
         Object value = branch.value(key);

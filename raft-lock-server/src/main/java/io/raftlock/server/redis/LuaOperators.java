@@ -5,7 +5,8 @@ import io.raftlock.server.redis.LuaValues.StoredValue;
 import io.raftlock.server.redis.LuaValues.Ttl;
 
 /**
- * Evaluates Lua's operators. The state of the keys is unknown during evaluation, so a result that depends on a key follows the assumptions of the current execution path, the {@link Branch}.
+ * Evaluates Lua's operators. The state of the keys is unknown during evaluation, so a result that
+ * depends on a key follows the assumptions of the current execution path, the {@link Branch}.
  */
 final class LuaOperators {
     private static final int MAX_STRING_BYTES = 1_024;
@@ -139,6 +140,7 @@ final class LuaOperators {
         // Convert the bound to the key's original remaining time in milliseconds, by undoing the
         // rounding and whatever the script has added.
         return branch.hadTtlBelow(
-                ttl.key(), LuaValues.wholeNumber(bound) * unitMillis - unitMillis / 2 - ttl.addedMillis());
+                ttl.key(),
+                LuaValues.wholeNumber(bound) * unitMillis - unitMillis / 2 - ttl.addedMillis());
     }
 }

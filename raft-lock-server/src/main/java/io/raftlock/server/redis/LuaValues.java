@@ -16,7 +16,8 @@ final class LuaValues {
             Pattern.compile("\\s*+[-+]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)([eE][-+]?[0-9]++)?\\s*+");
 
     /**
-     * Matches non-decimal strings that real Lua may still convert to numbers: hexadecimal, infinity, NaN, and any string that contains a NUL, where the C parser stops reading.
+     * Matches non-decimal strings that real Lua may still convert to numbers: hexadecimal,
+     * infinity, NaN, and any string that contains a NUL, where the C parser stops reading.
      */
     private static final Pattern NON_DECIMAL_NUMBER =
             Pattern.compile("(?is)\\s*+[-+]?(0x|inf|nan).*|.*\0.*");

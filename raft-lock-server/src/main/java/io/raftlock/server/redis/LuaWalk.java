@@ -15,7 +15,8 @@ import java.util.List;
 
 /**
  * A tree-walking interpreter that follows one execution path through a script, with given KEYS and
- * ARGV. It changes no keys: the {@link Branch} records what the script would do. All work is charged to a budget of steps, and a script that exhausts the budget is refused.
+ * ARGV. It changes no keys: the {@link Branch} records what the script would do. All work is
+ * charged to a budget of steps, and a script that exhausts the budget is refused.
  */
 final class LuaWalk {
     private static final int MAX_DEPTH = 120;

@@ -15,9 +15,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Resolves the address that this node reports as the master when it acts as a Redis Sentinel. That address is the leader's Redis
- * address, which only the leader knows. If the leader has no Redis port, the node reports its own address,
- * since any node serves any command.
+ * Resolves the address that this node reports as the master when it acts as a Redis Sentinel. That
+ * address is the leader's Redis address, which only the leader knows. If the leader has no Redis
+ * port, the node reports its own address, since any node serves any command.
  */
 final class Master {
     static final long POLL_MILLIS = 50;
@@ -91,7 +91,10 @@ final class Master {
         }
     }
 
-    /** Completes with the address, or fails with {@link HangUp} on timeout. That failure closes the connection, so that the client tries another Sentinel. */
+    /**
+     * Completes with the address, or fails with {@link HangUp} on timeout. That failure closes the
+     * connection, so that the client tries another Sentinel.
+     */
     CompletableFuture<HostPort> await() {
         CompletableFuture<HostPort> result = new CompletableFuture<>();
         await(result, platform.nanoTime());

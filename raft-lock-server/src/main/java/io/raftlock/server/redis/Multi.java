@@ -15,12 +15,16 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The watched keys and the queued commands of one connection. {@code EXEC} turns them into one {@link Plan}, as if they were a script that first checks the watched keys.
+ * The watched keys and the queued commands of one connection. {@code EXEC} turns them into one
+ * {@link Plan}, as if they were a script that first checks the watched keys.
  */
 final class Multi {
     static final int MAX_COMMANDS = 32;
 
-    /** Commands that change the meaning of later ones. If one of these is dropped because too many commands are pending, the connection must be closed. */
+    /**
+     * Commands that change the meaning of later ones. If one of these is dropped because too many
+     * commands are pending, the connection must be closed.
+     */
     private static final Set<String> CONTEXT_CHANGING_COMMANDS =
             Set.of("WATCH", "UNWATCH", "MULTI", "EXEC", "DISCARD", "SELECT");
 

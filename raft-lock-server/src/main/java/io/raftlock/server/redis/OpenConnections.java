@@ -52,7 +52,8 @@ final class OpenConnections {
      * Creates an empty registry.
      *
      * @param maxProtectedSubscribers the maximum number of subscribers that are protected from
-     *     eviction at the connection limit. The number is limited because subscribing requires no authentication
+     *     eviction at the connection limit. The number is limited because subscribing requires no
+     *     authentication
      */
     OpenConnections(
             GatewayNode node,

@@ -17,10 +17,12 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A command or script compiled to one transaction, with a reply for each execution path ({@link Branch}). All
- * branches are explored before anything is sent, so a script is refused if any of them is unsupported.
+ * A command or script compiled to one transaction, with a reply for each execution path ({@link
+ * Branch}). All branches are explored before anything is sent, so a script is refused if any of
+ * them is unsupported.
  *
- * <p>The transaction first evaluates its tests on the keys. Each change has a {@link Guard}, which specifies the test results under which the change is applied.
+ * <p>The transaction first evaluates its tests on the keys. Each change has a {@link Guard}, which
+ * specifies the test results under which the change is applied.
  */
 final class Plan {
     /** What GET returns for a name that is in use as a lock other than a Redis key. */

@@ -91,7 +91,10 @@ final class PlanContext {
         return null;
     }
 
-    /** Whether the assumptions establish that the key is free, or that it has a given value, value prefix or version. */
+    /**
+     * Whether the assumptions establish that the key is free, or that it has a given value, value
+     * prefix or version.
+     */
     boolean identifiesHolder(int key, Guard assumptions) {
         for (int i = 0; i < tests.size(); i++) {
             Test test = tests.get(i);

@@ -33,7 +33,10 @@ import java.util.concurrent.TimeUnit;
 final class QueuedAcquire {
     private static final long MAX_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-    /** The condition that the key does not exist. It requires the transaction's first test (bit 0), which checks for the key's existence, to fail. */
+    /**
+     * The condition that the key does not exist. It requires the transaction's first test (bit 0),
+     * which checks for the key's existence, to fail.
+     */
     private static final Guard IF_FREE = new Guard(/* ifTrue= */ 0, /* ifFalse= */ 1);
 
     private final Upstreams upstreams;
@@ -143,7 +146,9 @@ final class QueuedAcquire {
             Upstream upstream, List<Test> tests, Guard guard, Action action) {
         Step step = new Step(guard, new Change(0, action, value, ttlMillis));
         long sentNanos = upstreams.nanoTime();
-        return upstream.transact(new KeyTransaction(List.of(name), tests, List.of(step), /* readsValues= */ false))
+        return upstream.transact(
+                        new KeyTransaction(
+                                List.of(name), tests, List.of(step), /* readsValues= */ false))
                 .thenApply(
                         result ->
                                 guard.admits(result.trueTests())
@@ -152,7 +157,8 @@ final class QueuedAcquire {
     }
 
     /**
-     * Builds the reply to a grant. The key's remaining time is computed conservatively, as if its TTL had started when the request to create it was first sent.
+     * Builds the reply to a grant. The key's remaining time is computed conservatively, as if its
+     * TTL had started when the request to create it was first sent.
      */
     private Reply grantReply(KeyResult result, long sentNanos) {
         long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(upstreams.nanoTime() - sentNanos) + 1;

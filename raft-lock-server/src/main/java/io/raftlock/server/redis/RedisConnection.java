@@ -85,6 +85,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
 
     /** This connection's share of the node's limit on unanswered commands. */
     private final Backlog.Share backlog;
+
     private final RedisMetrics metrics;
     private final ArrayDeque<Slot> unansweredSlots = new ArrayDeque<>();
     private final Queue<Slot> unstartedSlots = new ArrayDeque<>();
@@ -125,7 +126,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             unstartedSlots.add(slot);
             return;
         }
-        if (backlogError instanceof Reply.Failure failure && failure.line().startsWith(Refusal.POLICY)) {
+        if (backlogError instanceof Reply.Failure failure
+                && failure.line().startsWith(Refusal.POLICY)) {
             metrics.recordPolicyRefusal(commands.host(), new Refusal(failure.line()));
         }
         if (isReadingMulti || Multi.changesContext(name)) {

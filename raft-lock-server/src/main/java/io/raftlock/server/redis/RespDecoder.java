@@ -48,7 +48,8 @@ final class RespDecoder extends ByteToMessageDecoder {
         if (hasProtocolError) {
             in.skipBytes(in.readableBytes());
         } else if (wordsLeft == 0 && in.getByte(in.readerIndex()) == 0) {
-            // A frame from raft-lock's own client starts with a zero byte. Waiting for a line terminator would
+            // A frame from raft-lock's own client starts with a zero byte. Waiting for a line
+            // terminator would
             // leave that client hanging.
             throw protocolError("this is the Redis port, and the request is binary");
         } else if (wordsLeft == 0) {

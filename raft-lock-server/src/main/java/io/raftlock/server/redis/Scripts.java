@@ -27,7 +27,10 @@ final class Scripts {
         return upperCaseName.equals("EVAL") || upperCaseName.equals("EVALSHA");
     }
 
-    /** Returns a function that evaluates an EVAL or EVALSHA command along one execution path ({@link Branch}). */
+    /**
+     * Returns a function that evaluates an EVAL or EVALSHA command along one execution path ({@link
+     * Branch}).
+     */
     Function<Branch, Object> evaluator(List<String> words) {
         Words.requireCount(words, 3, Integer.MAX_VALUE);
         long keyCount = Words.integer(words.get(2));
@@ -86,7 +89,10 @@ final class Scripts {
         return script == null ? evalScripts.get(lowerCaseHash) : script;
     }
 
-    /** Returns the parsed script, caching it if it is new. A full table evicts its least recently used script. */
+    /**
+     * Returns the parsed script, caching it if it is new. A full table evicts its least recently
+     * used script.
+     */
     private static Lua.Block add(Map<String, Lua.Block> table, String hash, String source) {
         Lua.Block script = table.computeIfAbsent(hash, unknown -> LuaParser.parse(source));
         if (table.size() > MAX_PER_TABLE) {

@@ -57,13 +57,19 @@ final class Upstream implements LeaderSession.Owner {
      * The kind of request, which decides what happens if the session ends or no response arrives.
      */
     enum Kind {
-        /** A request that changes nothing, so it is safe to report as refused even without a response. */
+        /**
+         * A request that changes nothing, so it is safe to report as refused even without a
+         * response.
+         */
         READ,
         /** A request that is retried in the next session, unless it may have taken effect. */
         WRITE,
         /** A request whose effect ends with the session, so it is not retried in the next one. */
         SESSION_SCOPED,
-        /** A request that no caller is waiting for, so it is retried for as long as the session lives. */
+        /**
+         * A request that no caller is waiting for, so it is retried for as long as the session
+         * lives.
+         */
         CLEAN_UP
     }
 
@@ -71,7 +77,10 @@ final class Upstream implements LeaderSession.Owner {
     private final class Call {
         final Kind kind;
 
-        /** Builds the request. Null if the call only waits for the session to be attached, that is, ready for requests. */
+        /**
+         * Builds the request. Null if the call only waits for the session to be attached, that is,
+         * ready for requests.
+         */
         final @Nullable RequestFactory factory;
 
         final long beganNanos = clockNanos.getAsLong();
@@ -252,7 +261,10 @@ final class Upstream implements LeaderSession.Owner {
         return Math.max(MIN_BACKOFF_NANOS, Math.min(MAX_BACKOFF_NANOS, elapsedNanos / 4));
     }
 
-    /** Renews the session and asks for the state of its queued acquires, using several keep-alives if their numbers do not fit into one. */
+    /**
+     * Renews the session and asks for the state of its queued acquires, using several keep-alives
+     * if their numbers do not fit into one.
+     */
     private void keepAlive() {
         lastKeepAliveNanos = clockNanos.getAsLong();
         // Skip unanswered acquires: the leader may not have seen them yet, and would report them as

@@ -5,9 +5,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The clock for hold time limits and {@linkplain TtlCheckpoints TTL checkpoints}. It starts at the
  * last timestamp in the log and advances at the rate of the leader's monotonic clock. It therefore
- * never goes backwards,
- * never runs faster than real time, and stops while there is no leader. Written by the apply
- * thread, read by any thread.
+ * never goes backwards, never runs faster than real time, and stops while there is no leader.
+ * Written by the apply thread, read by any thread.
  */
 public final class ClusterClock {
     private record Base(long millis, long atNanos, boolean isRunning) {}

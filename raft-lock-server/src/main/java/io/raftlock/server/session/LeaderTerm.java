@@ -159,11 +159,9 @@ final class LeaderTerm {
 
     /**
      * Resumes a term that this node has already led, as after a failed leadership transfer. There
-     * has been no other leader in between, so
-     * checkpoints and expiries that this node proposed earlier may still commit, although the state
-     * does not show them yet. A session's keep-alives are therefore acknowledged only after a reset
-     * of its TTL has
-     * committed.
+     * has been no other leader in between, so checkpoints and expiries that this node proposed
+     * earlier may still commit, although the state does not show them yet. A session's keep-alives
+     * are therefore acknowledged only after a reset of its TTL has committed.
      */
     void resume(List<SessionRecord> openSessions) {
         if (log.read(LockStateMachine::format) >= Command.Kind.RESET_TTL.format()) {

@@ -5,7 +5,10 @@ import io.raftlock.server.log.Verdict;
 
 import java.util.function.Consumer;
 
-/** Proposes commands that originate from the leader itself. A command is appended to the log only in that leader's term, or not at all. */
+/**
+ * Proposes commands that originate from the leader itself. A command is appended to the log only in
+ * that leader's term, or not at all.
+ */
 @FunctionalInterface
 interface Proposals {
     /**

@@ -33,8 +33,9 @@ public final class SessionTicker {
     private static final long MAX_EXPIRY_SUSPENSION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The longest interval, in leader time, between two <i>reviews</i> (checks for expired sessions). It applies
-     * when every tick is late, which would otherwise suspend expiry indefinitely.
+     * The longest interval, in leader time, between two <i>reviews</i> (checks for expired
+     * sessions). It applies when every tick is late, which would otherwise suspend expiry
+     * indefinitely.
      */
     private static final long MAX_REVIEW_GAP_NANOS = 10 * TICK_NANOS;
 
@@ -165,8 +166,9 @@ public final class SessionTicker {
     }
 
     /**
-     * Runs one turn of the {@link TickLoop}: all the work that is due. The tick thread must call this method after it has called any other, which may have made more work due. Returns the delay until the next call in nanoseconds, at most {@link
-     * #IDLE_TICK_NANOS}.
+     * Runs one turn of the {@link TickLoop}: all the work that is due. The tick thread must call
+     * this method after it has called any other, which may have made more work due. Returns the
+     * delay until the next call in nanoseconds, at most {@link #IDLE_TICK_NANOS}.
      */
     public long turn(long nowNanos) {
         long nextIntervalNanos =

@@ -14,8 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Counts and logs failed handshakes. Each combination of host and reason is logged at most once a
- * minute, because
- * a failing peer retries immediately. For use by any thread.
+ * minute, because a failing peer retries immediately. For use by any thread.
  */
 final class HandshakeLog {
     private static final Logger LOG = LoggerFactory.getLogger(HandshakeLog.class);

@@ -274,7 +274,10 @@ public final class NodeTls implements AutoCloseable {
         return port("HTTP port", Contexts::noClientAuth, handshakePool, CLIENT_HANDSHAKE_TIMEOUT);
     }
 
-    /** Returns TLS for the Raft port, where connecting peers must present a server certificate, so that a client cannot pose as a node. */
+    /**
+     * Returns TLS for the Raft port, where connecting peers must present a server certificate, so
+     * that a client cannot pose as a node.
+     */
     public TlsPort nodePort() {
         return port(
                 "raft port", Contexts::inboundFromNodes, nodeHandshakePool, NODE_HANDSHAKE_TIMEOUT);

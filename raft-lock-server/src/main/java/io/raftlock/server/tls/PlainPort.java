@@ -13,8 +13,7 @@ import java.util.Objects;
 public final class PlainPort extends ChannelInboundHandlerAdapter {
     /**
      * The key of the port's handshake log. The log is an attribute of the listening channel, so
-     * that nodes in one JVM do not suppress
-     * each other's warnings.
+     * that nodes in one JVM do not suppress each other's warnings.
      */
     private static final AttributeKey<HandshakeLog> HANDSHAKE_LOG =
             AttributeKey.valueOf(PlainPort.class, "callers");

@@ -34,7 +34,10 @@ public final class TlsLinks {
         this.log = log;
     }
 
-    /** Adds TLS to the pipeline of a new connection to the given node, unless the connection must fall back to plaintext. */
+    /**
+     * Adds TLS to the pipeline of a new connection to the given node, unless the connection must
+     * fall back to plaintext.
+     */
     public void secure(ChannelPipeline pipeline, String host, int port) {
         String node = host + ":" + port;
         if (plaintextAddresses.contains(node)) {

@@ -42,7 +42,7 @@ public final class TlsPort {
      * starts the handshake. Later handlers see the channel become active once it is secured.
      *
      * @param refusePlaintext called when a plaintext caller is refused. It replaces the handlers
-     * that serve requests with one that explains the refusal, if the protocol allows
+     *     that serve requests with one that explains the refusal, if the protocol allows
      */
     public ChannelHandler entrance(Consumer<ChannelPipeline> refusePlaintext) {
         return new TlsDetector(this, refusePlaintext);

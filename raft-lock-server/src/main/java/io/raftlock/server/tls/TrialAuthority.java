@@ -69,7 +69,14 @@ public final class TrialAuthority {
                         // Subject key identifier.
                         extension("2.5.29.14", false, Der.octets(keyIdentifier(keys.getPublic()))));
         X509Certificate certificate =
-                sign(name, name, keys.getPublic(), notBefore, notAfter, extensions, keys.getPrivate());
+                sign(
+                        name,
+                        name,
+                        keys.getPublic(),
+                        notBefore,
+                        notAfter,
+                        extensions,
+                        keys.getPrivate());
         return new TrialAuthority(new Identity(keys.getPrivate(), List.of(certificate)));
     }
 
@@ -108,7 +115,11 @@ public final class TrialAuthority {
     }
 
     private Identity issue(
-            String commonName, String usageOid, byte[] altNamesExtension, Instant notBefore, Instant notAfter) {
+            String commonName,
+            String usageOid,
+            byte[] altNamesExtension,
+            Instant notBefore,
+            Instant notAfter) {
         KeyPair keys = newKeys();
         X509Certificate authority = caIdentity.chain().get(0);
         byte[] extensions =

@@ -22,8 +22,7 @@ import java.util.function.Predicate;
 public final class ConnectionLimit {
     /**
      * How long a new connection is normally protected from eviction, so that it can complete its
-     * handshake. Without this allowance, callers on one
-     * host could evict each other forever.
+     * handshake. Without this allowance, callers on one host could evict each other forever.
      */
     static final long HANDSHAKE_ALLOWANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 

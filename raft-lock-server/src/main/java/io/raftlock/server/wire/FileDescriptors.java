@@ -18,8 +18,7 @@ import java.util.stream.Stream;
 /**
  * Keeps connections from using up the file descriptors that storage and peers need. It counts the
  * open descriptors of the whole process, since ports, nodes and an embedding application share one
- * limit. For
- * use by any thread.
+ * limit. For use by any thread.
  */
 public final class FileDescriptors {
     private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);

@@ -38,8 +38,7 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
 
     /**
      * If a host is resolved again within this time, the address returned before was probably
-     * unusable, so the host's next
-     * address is returned.
+     * unusable, so the host's next address is returned.
      */
     private static final long RETRY_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 

@@ -14,7 +14,8 @@ public enum Mutation {
             "lock/LockCommands",
             "if (session.requests().answerTo(cancel.acquireNumber()) == null) {",
             "if (false) {"),
-    A_CANCEL_DOES_NOT_END_A_HOLD("lock/LockCommands", "claims.cancelHold(position, session, hold);", ""),
+    A_CANCEL_DOES_NOT_END_A_HOLD(
+            "lock/LockCommands", "claims.cancelHold(position, session, hold);", ""),
     WAITS_OUTLIVE_THEIR_SESSION(
             "lock/Claims",
             "stopWaiting(session, claim); awaited",
@@ -77,7 +78,9 @@ public enum Mutation {
             "lock/LockStateMachine", "snapshot.limits().forEach(locks.limits()::put);", ""),
 
     A_SESSION_SURVIVES_ITS_USER(
-            "lock/SessionCommands", "end(position, sessions.ofUser(oldUser.id()),", "end(position, List.of(),"),
+            "lock/SessionCommands",
+            "end(position, sessions.ofUser(oldUser.id()),",
+            "end(position, List.of(),"),
     A_SESSION_OPENS_AFTER_ITS_USER_IS_GONE(
             "lock/SessionCommands", "if (access.find(open.user()) == null) {", "if (false) {"),
 
@@ -144,7 +147,9 @@ public enum Mutation {
             "lock/Recalls", "name : names)", "name : names.stream().limit(1).toList())"),
     A_SNAPSHOT_FORGETS_RECALLS("lock/Session", "saved.recalls().forEach(recalls::put);", ""),
     A_KEEP_ALIVE_DOES_NOT_REPEAT_A_RECALL(
-            "lock/LockStateMachine", "session.recalls().forKeepAlive(pageSelector, pageSize)", "List.of()"),
+            "lock/LockStateMachine",
+            "session.recalls().forKeepAlive(pageSelector, pageSize)",
+            "List.of()"),
     A_FORCED_RELEASE_ENDS_A_CACHED_HOLD("lock/Recalls", "if (!hold.isCached()) {", "if (true) {"),
     AN_EXTENSION_OUTLASTS_A_FORCED_RELEASE(
             "lock/LockCommands", "forced.deadlineMillis()", "Long.MAX_VALUE"),
@@ -155,8 +160,8 @@ public enum Mutation {
 
     A_LEASE_IS_COUNTED_FROM_THE_ANSWER(
             "client/internal/session/Lease",
-            "long wanted = avoidSentinel(sentNanos",
-            "long wanted = avoidSentinel(nowNanos"),
+            "long newEndNanos = avoidSentinel(sentNanos",
+            "long newEndNanos = avoidSentinel(nowNanos"),
     A_MAX_HOLD_IS_COUNTED_FROM_THE_ANSWER(
             "client/internal/session/SessionHolds", "call.firstSentNanos()", "loop.nanoTime()"),
     AN_EXTENSION_SHORTENS_A_HOLD_ONLY_WHEN_IT_IS_ANSWERED(

@@ -37,7 +37,9 @@ class PlantedKindBugsTest {
         A_RIGHT_IS_CHECKED_AGAINST_AN_OLD_STATE(
                 "lock/Access", "byId.put(user.id(), user);", "byId.putIfAbsent(user.id(), user);"),
         A_WAIT_OUTLIVES_ITS_RIGHT(
-                "lock/SessionCommands", "claims.denyWaits(position,", "if (false) claims.denyWaits(position,"),
+                "lock/SessionCommands",
+                "claims.denyWaits(position,",
+                "if (false) claims.denyWaits(position,"),
         A_RIGHT_FOR_SOME_LOCKS_IS_ONE_FOR_ALL(
                 "lock/User", "allows(action, lock)", "prefix() != null");
 

@@ -187,8 +187,7 @@ public final class CallbackThreads implements Executor {
 
     /**
      * Starts a runner if callbacks are queued and no runner is active. That state arises if memory
-     * or
-     * threads ran out, or if a callback arrived between a runner's last poll and its exit.
+     * or threads ran out, or if a callback arrived between a runner's last poll and its exit.
      */
     void resume() {
         if (!queue.isEmpty() && activeRunners.isEmpty()) {

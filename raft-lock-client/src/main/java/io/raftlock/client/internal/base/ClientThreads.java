@@ -34,8 +34,8 @@ public final class ClientThreads {
 
     /**
      * Creates a daemon thread that is isolated from the code that creates it. Without the
-     * privileged action, the
-     * thread would retain the protection domains of all classes on the creator's stack.
+     * privileged action, the thread would retain the protection domains of all classes on the
+     * creator's stack.
      */
     @SuppressWarnings({
         "removal", // there is no other way in Java 17

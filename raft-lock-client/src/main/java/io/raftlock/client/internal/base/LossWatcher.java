@@ -22,8 +22,7 @@ public final class LossWatcher {
 
     /**
      * The watcher for urgent checks, which never allocate. These checks need their own thread
-     * because, on a full
-     * heap, the other checks wait for a garbage collection at each allocation.
+     * because, on a full heap, the other checks wait for a garbage collection at each allocation.
      */
     private static final LossWatcher URGENT = new LossWatcher("raft-lock-interrupter");
 

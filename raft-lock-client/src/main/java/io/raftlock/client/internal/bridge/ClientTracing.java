@@ -5,16 +5,16 @@ import io.raftlock.protocol.LockRequest;
 import java.util.concurrent.Executor;
 
 /**
- * Records each wait for a lock as a span in the application's traces. The default methods record nothing. Implementations run
- * application code, so the client's event loop must never call them. Exceptions from the application code are not
- * propagated.
+ * Records each wait for a lock as a span in the application's traces. The default methods record
+ * nothing. Implementations run application code, so the client's event loop must never call them.
+ * Exceptions from the application code are not propagated.
  */
 public interface ClientTracing {
     ClientTracing NONE = new ClientTracing() {};
 
     /**
-     * One wait for a lock. Any thread but the event loop may end the span. Only the first call of {@link
-     * #end} or {@link #fail} has an effect.
+     * One wait for a lock. Any thread but the event loop may end the span. Only the first call of
+     * {@link #end} or {@link #fail} has an effect.
      */
     interface Span {
         Span NONE = new Span() {};

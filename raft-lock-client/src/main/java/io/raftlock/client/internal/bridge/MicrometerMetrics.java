@@ -67,7 +67,9 @@ public final class MicrometerMetrics implements ClientMetrics {
 
     /** Registers a client's meters. An exception from the registry propagates to the caller. */
     public static ClientMetrics create(
-            MeterRegistry registry, Function<? super String, String> lockNameToTag, String clientName) {
+            MeterRegistry registry,
+            Function<? super String, String> lockNameToTag,
+            String clientName) {
         // Clients with the same name would share meters, and the first to close would remove them.
         synchronized (MicrometerMetrics.class) {
             String client = clientName;

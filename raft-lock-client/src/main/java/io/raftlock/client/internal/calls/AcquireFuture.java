@@ -11,8 +11,7 @@ import java.util.concurrent.TimeoutException;
  * The future of an acquire, or a stage derived from it. Cancelling or explicitly completing a stage
  * also cancels a pending acquire, because the function that was to use and release the grant will
  * not run, and the lock would leak. The stages between the acquire and that stage are not
- * cancelled, because their functions may
- * be running under the lock.
+ * cancelled, because their functions may be running under the lock.
  *
  * <p>A thread that blocks on the acquire's own future completes that future itself, by running a
  * task called the <i>completer</i>. Relying on a callback thread could deadlock, because all
@@ -46,8 +45,9 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     }
 
     /**
-     * Sets the task that completes this future. The task must be safe to run immediately, repeatedly, and on any thread on which user code is allowed. This method wakes waiting threads, and does not run the
-     * task itself.
+     * Sets the task that completes this future. The task must be safe to run immediately,
+     * repeatedly, and on any thread on which user code is allowed. This method wakes waiting
+     * threads, and does not run the task itself.
      */
     void setCompleter(Runnable task) {
         completer.complete(task);

@@ -38,7 +38,10 @@ public final class AcquireRouter implements SessionKeeper.Owner {
 
     private enum Stage {
         OPEN,
-        /** Only take-ups (acquires that take over a detached hold) are served, and only while a task delays closing. */
+        /**
+         * Only take-ups (acquires that take over a detached hold) are served, and only while a task
+         * delays closing.
+         */
         DRAINING,
         /** No acquire is served. */
         CLOSING
@@ -126,8 +129,8 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     }
 
     /**
-     * Releases a hold through the source that granted it (its <i>lender</i>), which is either a session or {@link
-     * LocalHolds}.
+     * Releases a hold through the source that granted it (its <i>lender</i>), which is either a
+     * session or {@link LocalHolds}.
      */
     void release(ReleaseCall call) {
         if (call.hold().lender() instanceof ClientSession session) {

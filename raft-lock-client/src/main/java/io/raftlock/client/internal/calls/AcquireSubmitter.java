@@ -25,8 +25,10 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * Submits acquires from the callers' threads to the loop, and cancels them. For use by any thread.
  *
- * <p>Callers do not update the client's state themselves. Doing so would avoid waking the loop, but a stack overflow in the middle of an update would leave the state inconsistent. Each blocked caller is woken directly by the loop: if callers woke each other, one that is starved of CPU time would delay the rest. Only
- * a {@link CachedLock} is acquired and released on the callers' threads.
+ * <p>Callers do not update the client's state themselves. Doing so would avoid waking the loop, but
+ * a stack overflow in the middle of an update would leave the state inconsistent. Each blocked
+ * caller is woken directly by the loop: if callers woke each other, one that is starved of CPU time
+ * would delay the rest. Only a {@link CachedLock} is acquired and released on the callers' threads.
  */
 final class AcquireSubmitter {
     private final ClientContext context;
@@ -62,7 +64,10 @@ final class AcquireSubmitter {
         return roundTrip.waitModeFor(timeoutNanos);
     }
 
-    /** Applies the option {@code failIfUnavailable}, if the call has it. A timeout then fails the call with an exception, unless another owner is known to hold the lock. */
+    /**
+     * Applies the option {@code failIfUnavailable}, if the call has it. A timeout then fails the
+     * call with an exception, unless another owner is known to hold the lock.
+     */
     void failOnOutageIfRequested(AcquireCall call, long timeoutNanos) {
         if (call.options().failsIfUnavailable) {
             call.failIfUnavailable(() -> context.unavailable(Duration.ofNanos(timeoutNanos)));

@@ -52,7 +52,10 @@ public final class BlockingAcquires {
         return requireHold(call);
     }
 
-    /** Waits until the lock is acquired or the thread is interrupted. Does not clear the interrupt flag, even when throwing {@link InterruptedException}. */
+    /**
+     * Waits until the lock is acquired or the thread is interrupted. Does not clear the interrupt
+     * flag, even when throwing {@link InterruptedException}.
+     */
     public Hold acquireInterruptibly(AcquireSpec spec) throws InterruptedException {
         AcquireCall call = submit(spec, WaitMode.UNLIMITED);
         call.promise().awaitInterruptibly(loop, Durations.deadline(loop, Long.MAX_VALUE));
@@ -79,7 +82,8 @@ public final class BlockingAcquires {
     }
 
     /**
-     * Waits until the lock is acquired, the timeout elapses or the thread is interrupted. Does not clear the interrupt flag, even when throwing {@link InterruptedException}.
+     * Waits until the lock is acquired, the timeout elapses or the thread is interrupted. Does not
+     * clear the interrupt flag, even when throwing {@link InterruptedException}.
      */
     public Optional<Hold> tryFor(AcquireSpec spec, long timeoutNanos) throws InterruptedException {
         if (timeoutNanos <= 0) {
@@ -117,8 +121,9 @@ public final class BlockingAcquires {
     }
 
     /**
-     * Waits briefly past the deadline for the cluster's first response to the acquire, so that a free lock is acquired even with a very short timeout. The loop ends the call at
-     * once if no response is expected.
+     * Waits briefly past the deadline for the cluster's first response to the acquire, so that a
+     * free lock is acquired even with a very short timeout. The loop ends the call at once if no
+     * response is expected.
      */
     private void awaitFirstResponse(AcquireCall call, long deadline) {
         try {

@@ -43,7 +43,10 @@ public final class Commands {
         return requireAccepted(name, sendAndWait(name, factory));
     }
 
-    /** Like {@link #run}, for a command that sets how long the cluster keeps the state. Also fails if the cluster is too old to support such lifetimes. */
+    /**
+     * Like {@link #run}, for a command that sets how long the cluster keeps the state. Also fails
+     * if the cluster is too old to support such lifetimes.
+     */
     public Response runWithLifetime(LockName name, CommandCall.Factory factory) {
         return requireAccepted(
                 name, requireSupported("set a lifetime for", name, sendAndWait(name, factory)));

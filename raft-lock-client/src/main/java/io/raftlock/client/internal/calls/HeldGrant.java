@@ -72,7 +72,8 @@ public final class HeldGrant implements LockGrant {
     }
 
     /**
-     * Treats the lease as expired now, which ends the session as lost. This is for a holder that stops its work when the lease is about to expire, rather than waiting for the expiry.
+     * Treats the lease as expired now, which ends the session as lost. This is for a holder that
+     * stops its work when the lease is about to expire, rather than waiting for the expiry.
      */
     public void giveUpLease() {
         calls.giveUpLease();

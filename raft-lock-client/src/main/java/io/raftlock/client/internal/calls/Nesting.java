@@ -29,8 +29,9 @@ final class Nesting {
      * Marks the call as nested in the current thread's innermost hold, unless the stack is full.
      *
      * <p>The mark is also omitted if the cluster can already attribute all of the thread's holds to
-     * the caller. The cluster can attribute a hold that has the same owner as the call, and a cached
-     * lock that the request lists as in use. Only an acquire that waits indefinitely sends that list.
+     * the caller. The cluster can attribute a hold that has the same owner as the call, and a
+     * cached lock that the request lists as in use. Only an acquire that waits indefinitely sends
+     * that list.
      */
     void setEnclosingHold(AcquireCall call) {
         List<Object> stack = stacks.get();

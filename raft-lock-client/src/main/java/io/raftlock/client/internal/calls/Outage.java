@@ -92,7 +92,10 @@ final class Outage {
                 && fail(call);
     }
 
-    /** Fails the call because the cluster is unreachable. Returns false if the call had already completed or been abandoned. */
+    /**
+     * Fails the call because the cluster is unreachable. Returns false if the call had already
+     * completed or been abandoned.
+     */
     boolean fail(AcquireCall call) {
         hasRefused = true;
         long millis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startNanos);

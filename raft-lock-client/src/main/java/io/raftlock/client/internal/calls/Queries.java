@@ -89,7 +89,8 @@ public final class Queries {
     }
 
     /**
-     * Runs a query after the outstanding async releases. A query does not go through the Raft log, so it could otherwise overtake those releases.
+     * Runs a query after the outstanding async releases. A query does not go through the Raft log,
+     * so it could otherwise overtake those releases.
      */
     private <T> Optional<T> runQuery(DescribeCalls.DescribeCall<T> call) {
         return await(

@@ -31,7 +31,8 @@ public final class Hold {
     private static final ClientLog LOG = new ClientLog(Hold.class);
 
     /**
-     * The maximum number of warnings per call of {@link #warnOfAbandoned}. Any further abandoned holds are reported by later calls.
+     * The maximum number of warnings per call of {@link #warnOfAbandoned}. Any further abandoned
+     * holds are reported by later calls.
      */
     private static final int MAX_WARNINGS = 10;
 
@@ -195,7 +196,8 @@ public final class Hold {
     }
 
     /**
-     * Removes this hold from the metrics, undoing {@link #measure}. Used for a hold that was never delivered to an owner.
+     * Removes this hold from the metrics, undoing {@link #measure}. Used for a hold that was never
+     * delivered to an owner.
      */
     public void forget() {
         metrics.held(-1);
@@ -293,8 +295,8 @@ public final class Hold {
     }
 
     /**
-     * Returns the time left until the hold ends, assuming that the lease is not renewed, or 0 if the hold has
-     * ended.
+     * Returns the time left until the hold ends, assuming that the lease is not renewed, or 0 if
+     * the hold has ended.
      */
     public long leftNanos() {
         long now = loop.nanoTime();
@@ -369,7 +371,10 @@ public final class Hold {
     }
 
     /**
-     * Sets a task that runs at least once when the hold is lost or a forced release begins. The task runs on the event loop, ahead of all callbacks, and must not block. If the hold is no longer held, or a forced release has already begun, the task runs at once on the calling thread.
+     * Sets a task that runs at least once when the hold is lost or a forced release begins. The
+     * task runs on the event loop, ahead of all callbacks, and must not block. If the hold is no
+     * longer held, or a forced release has already begun, the task runs at once on the calling
+     * thread.
      */
     public void whenRevoked(Runnable watcher) {
         revocationWatcher = watcher;

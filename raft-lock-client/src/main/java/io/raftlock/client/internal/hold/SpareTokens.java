@@ -14,8 +14,9 @@ import java.util.Objects;
  */
 public final class SpareTokens {
     /**
-     * The next range is requested when fewer tokens than this remain. The threshold is half of the tokens that
-     * one log entry provides, so the next range should arrive before the current one runs out.
+     * The next range is requested when fewer tokens than this remain. The threshold is half of the
+     * tokens that one log entry provides, so the next range should arrive before the current one
+     * runs out.
      */
     private static final int RENEWAL_THRESHOLD = 2_048;
 

@@ -19,8 +19,10 @@ import java.util.function.Consumer;
  * them. Owned by the loop. Look-ups run on other threads: a name service that does not answer must
  * stop neither the loop nor the look-up of other names.
  *
- * <p>Java caches the addresses of a name for 30 s, during which a node whose address has changed cannot be reached. That setting is JVM-wide, so a library must not change it. But the cache is case-sensitive and DNS
- * is not, so each look-up bypasses the cache by varying the case of the name.
+ * <p>Java caches the addresses of a name for 30 s, during which a node whose address has changed
+ * cannot be reached. That setting is JVM-wide, so a library must not change it. But the cache is
+ * case-sensitive and DNS is not, so each look-up bypasses the cache by varying the case of the
+ * name.
  *
  * <p>Netty's own resolver is not used, because it would add a dependency to every application.
  */

@@ -228,7 +228,9 @@ public final class Endpoints {
 
     /**
      * Replaces the learned nodes with the cluster's members. A client on another network may be
-     * unable to reach the members' own addresses, so those addresses are preferred only if the client has just reached the reporting node at one of them. Otherwise the fronts are preferred.
+     * unable to reach the members' own addresses, so those addresses are preferred only if the
+     * client has just reached the reporting node at one of them. Otherwise the fronts are
+     * preferred.
      *
      * @param reporterAddress the address at which the client has reached the reporting node
      */
@@ -303,7 +305,9 @@ public final class Endpoints {
     boolean failedWithin(Address address, long periodNanos, long nowNanos) {
         Node node = find(address);
         Failure failure = node == null ? null : node.failure;
-        return failure != null && !failure.isReachable && nowNanos - failure.whenNanos < periodNanos;
+        return failure != null
+                && !failure.isReachable
+                && nowNanos - failure.whenNanos < periodNanos;
     }
 
     /** Describes the nodes and the last failure of each, for messages. Any thread. */

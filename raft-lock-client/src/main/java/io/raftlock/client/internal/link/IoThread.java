@@ -19,7 +19,9 @@ final class IoThread {
     private static final long STOP_SECONDS = 2;
 
     /**
-     * The maximum time for which an idle event loop sleeps. The limit is needed because a wake-up can fail when the heap is exhausted, after which Netty considers the loop awake and never wakes it again.
+     * The maximum time for which an idle event loop sleeps. The limit is needed because a wake-up
+     * can fail when the heap is exhausted, after which Netty considers the loop awake and never
+     * wakes it again.
      */
     private static final long MAX_SLEEP_SECONDS = 1;
 

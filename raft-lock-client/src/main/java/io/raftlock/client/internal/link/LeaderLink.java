@@ -28,7 +28,8 @@ import java.util.random.RandomGenerator;
  * <p>If the leader stops responding, a {@link SuccessorWatch} watches for the next leader.
  *
  * <p>Behind a load balancer, the leader's advertised address may be unreachable. The link then
- * reconnects through the balancer until it reaches the leader, with pauses determined by {@link Redials}.
+ * reconnects through the balancer until it reaches the leader, with pauses determined by {@link
+ * Redials}.
  *
  * <p>Requests on a lost connection get no answer: the owner is told of the loss and sends them
  * again on the next connection. The same holds for requests that a node refuses because it is not
@@ -79,7 +80,10 @@ public final class LeaderLink {
     private final SearchLog searchLog;
     private final CredentialsCheck credentialsCheck;
 
-    /** The attempts whose handshake is overdue. They stay open while the search continues, because their nodes may still answer. */
+    /**
+     * The attempts whose handshake is overdue. They stay open while the search continues, because
+     * their nodes may still answer.
+     */
     private final List<Attempt> lateAttempts = new ArrayList<>();
 
     private @Nullable Attempt currentAttempt;
@@ -484,8 +488,8 @@ public final class LeaderLink {
         }
 
         /**
-         * Makes the owner resend its requests on this connection, because the announced leader may be this very node, which the
-         * client reached at a different address.
+         * Makes the owner resend its requests on this connection, because the announced leader may
+         * be this very node, which the client reached at a different address.
          */
         private void resendRequests() {
             if (!awaitsLeader) {
@@ -496,7 +500,10 @@ public final class LeaderLink {
             }
         }
 
-        /** Decides whether the next attempt should reconnect through the load balancer, in order to reach a reported leader that may be behind it. */
+        /**
+         * Decides whether the next attempt should reconnect through the load balancer, in order to
+         * reach a reported leader that may be behind it.
+         */
         private void planRedial(@Nullable Address leader) {
             redials.stop();
             if (leader == null) {

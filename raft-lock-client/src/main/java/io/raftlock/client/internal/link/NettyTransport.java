@@ -171,7 +171,9 @@ public final class NettyTransport implements Transport {
                 connect(
                         bootstrap.clone().remoteAddress(address, node.port()),
                         this::initSocket,
-                        remainingAddresses.isEmpty() ? this::fail : failure -> connect(remainingAddresses));
+                        remainingAddresses.isEmpty()
+                                ? this::fail
+                                : failure -> connect(remainingAddresses));
             }
         }
 

@@ -15,7 +15,8 @@ import java.util.random.RandomGenerator;
 /**
  * Connects to a second node while the leader is unusually slow to respond, to learn of a successor
  * as soon as one is elected. If the leader's host dies or the network is partitioned, the
- * connection stays open, so the client cannot tell such a failure from a slow leader. Owned by the loop.
+ * connection stays open, so the client cannot tell such a failure from a slow leader. Owned by the
+ * loop.
  *
  * <p>An overloaded leader makes all clients do this at once. Each client therefore has at most one
  * extra connection, keeps it while the leader stays slow, and backs off if the connection fails.

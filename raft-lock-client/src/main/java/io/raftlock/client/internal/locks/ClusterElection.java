@@ -47,7 +47,10 @@ record ClusterElection(LockName lockName, ClusterLock lock, Queries queries, Ele
     @Override
     public List<LockUser> participants() {
         return queries.details(lockName)
-                .map(details -> Stream.concat(details.holders().stream(), details.waiters().stream()))
+                .map(
+                        details ->
+                                Stream.concat(
+                                        details.holders().stream(), details.waiters().stream()))
                 .map(Stream::toList)
                 .orElse(List.of());
     }

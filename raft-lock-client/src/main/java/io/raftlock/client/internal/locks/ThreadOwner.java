@@ -50,7 +50,8 @@ final class ThreadOwner {
      * Creates the state of one thread.
      *
      * @param number unique among the owners of the client
-     * @param owedUnlocks counts the {@code unlock} calls still expected for locks that were reported as lost; shared by all threads of the client
+     * @param owedUnlocks counts the {@code unlock} calls still expected for locks that were
+     *     reported as lost; shared by all threads of the client
      */
     private ThreadOwner(long number, OwedUnlocks owedUnlocks) {
         this.number = number;

@@ -322,7 +322,10 @@ public final class AcquireCall extends NumberedRequest {
         queued();
     }
 
-    /** Sets whether the call waits behind a hold that this client granted locally while the cluster was unavailable. */
+    /**
+     * Sets whether the call waits behind a hold that this client granted locally while the cluster
+     * was unavailable.
+     */
     public void setBehindLocalHold(boolean isBehind) {
         isBehindLocalHold = isBehind;
     }

@@ -125,7 +125,10 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return secret;
     }
 
-    /** Returns the id, or empty until the cluster has opened the session. May be called from any thread. */
+    /**
+     * Returns the id, or empty until the cluster has opened the session. May be called from any
+     * thread.
+     */
     public Optional<SessionId> id() {
         return Optional.ofNullable(openState).map(OpenState::id);
     }
@@ -290,7 +293,10 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return acquires.nextNumbersToPoll();
     }
 
-    /** Returns the request numbers of all acquires that wait in the cluster, and of the {@linkplain LapsedHolds holds that have expired locally} but may still exist there. */
+    /**
+     * Returns the request numbers of all acquires that wait in the cluster, and of the {@linkplain
+     * LapsedHolds holds that have expired locally} but may still exist there.
+     */
     List<Long> allNumbersToPoll() {
         return acquires.allNumbersToPoll();
     }

@@ -92,7 +92,10 @@ final class KeepAlives {
 
     /** Sends a keep-alive now, if the session is attached to a connection. */
     void send(ClientSession session) {
-        sendKeepAlive(session, session.nextNumbersToPoll(), keptAlive -> warnOfAbandonedHoldsAndLongWaits(session));
+        sendKeepAlive(
+                session,
+                session.nextNumbersToPoll(),
+                keptAlive -> warnOfAbandonedHoldsAndLongWaits(session));
     }
 
     /**

@@ -34,7 +34,9 @@ final class Lease {
     }
 
     boolean isLive(long nowNanos) {
-        for (long currentEndNanos = endNanos.get(); currentEndNanos != EXPIRED; currentEndNanos = endNanos.get()) {
+        for (long currentEndNanos = endNanos.get();
+                currentEndNanos != EXPIRED;
+                currentEndNanos = endNanos.get()) {
             if (nowNanos - currentEndNanos < 0) {
                 return true;
             }
@@ -54,11 +56,11 @@ final class Lease {
         if (!isLive(nowNanos)) {
             return;
         }
-        long wanted = avoidSentinel(sentNanos + lengthNanos);
+        long newEndNanos = avoidSentinel(sentNanos + lengthNanos);
         long currentEndNanos = endNanos.get();
         while (currentEndNanos != EXPIRED
-                && wanted - currentEndNanos > 0
-                && !endNanos.compareAndSet(currentEndNanos, wanted)) {
+                && newEndNanos - currentEndNanos > 0
+                && !endNanos.compareAndSet(currentEndNanos, newEndNanos)) {
             currentEndNanos = endNanos.get();
         }
     }

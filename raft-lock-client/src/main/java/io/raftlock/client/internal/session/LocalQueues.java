@@ -55,7 +55,8 @@ final class LocalQueues {
         @Nullable AcquireCall proxy;
 
         /**
-         * Whether the lock is known to be held. While this is false, the lock may be free, and the callers merely waiting for the cluster's response.
+         * Whether the lock is known to be held. While this is false, the lock may be free, and the
+         * callers merely waiting for the cluster's response.
          */
         boolean isLockHeld;
 
@@ -225,7 +226,8 @@ final class LocalQueues {
      * cluster itself.
      */
     private void onProxySettled(Queue queue) {
-        Optional<Hold> hold = queue.proxy == null ? Optional.empty() : handleProxyResult(queue.proxy);
+        Optional<Hold> hold =
+                queue.proxy == null ? Optional.empty() : handleProxyResult(queue.proxy);
         queue.proxy = null;
         if (hold.isPresent()) {
             deliver(queue, hold.get());

@@ -24,7 +24,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A session's cached locks. Confined to the client's event loop, except that any thread may call {@link #take}.
+ * A session's cached locks. Confined to the client's event loop, except that any thread may call
+ * {@link #take}.
  *
  * <p>The cluster sees a cached lock as one hold, while each local acquire begins a new <i>use</i>
  * of it. Any operation other than beginning or ending a use first evicts the lock. Eviction

@@ -153,7 +153,9 @@ final class LongWaits {
             }
             LockUser first = lock.holders().get(0);
             String time =
-                    first.heldFor().map(duration -> " for %d s".formatted(duration.toSeconds())).orElse("");
+                    first.heldFor()
+                            .map(duration -> " for %d s".formatted(duration.toSeconds()))
+                            .orElse("");
             String others =
                     lock.holderCount() == 1
                             ? ""

@@ -127,9 +127,9 @@ final class SessionAcquires {
     }
 
     /**
-     * Releases a {@linkplain LapsedHolds lapsed} hold: one that has ended in the client but may still
-     * exist in the cluster. Its owner is acquiring the lock again, and so has stopped working under
-     * the hold. Without the release, the cluster would refuse the acquire, or treat it as an
+     * Releases a {@linkplain LapsedHolds lapsed} hold: one that has ended in the client but may
+     * still exist in the cluster. Its owner is acquiring the lock again, and so has stopped working
+     * under the hold. Without the release, the cluster would refuse the acquire, or treat it as an
      * upgrade.
      */
     private void release(Hold lapsedHold) {

@@ -77,8 +77,8 @@ final class SessionUpdates {
     }
 
     /**
-     * Handles the refusal of an acquire that was already queued. This push may arrive before the {@code Queued}
-     * response.
+     * Handles the refusal of an acquire that was already queued. This push may arrive before the
+     * {@code Queued} response.
      */
     private void onWaitRefused(Response.WaitRefused refused) {
         AcquireCall call = acquires.find(refused.number());

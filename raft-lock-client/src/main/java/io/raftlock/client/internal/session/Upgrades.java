@@ -11,11 +11,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Links the read holds of a session to the acquires that upgrade them to write holds. An upgrade must fail if its read hold ends first. Confined to the client's event loop.
+ * Links the read holds of a session to the acquires that upgrade them to write holds. An upgrade
+ * must fail if its read hold ends first. Confined to the client's event loop.
  */
 final class Upgrades {
     /**
-     * The read holds that were acquired with an explicit owner name. Holds owned by a thread need no entry, because the thread's upgrade call already refers to its read hold.
+     * The read holds that were acquired with an explicit owner name. Holds owned by a thread need
+     * no entry, because the thread's upgrade call already refers to its read hold.
      */
     private final Map<Reader, Hold> namedReaders = new HashMap<>();
 

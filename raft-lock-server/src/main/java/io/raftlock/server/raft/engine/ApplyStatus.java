@@ -14,7 +14,8 @@ public final class ApplyStatus {
 
     /**
      * Returns the verdict on the entry's commands. The engine has one code for "not appended" and
-     * for "appended, but the leader stepped down": only the text tells them apart. If the text is not recognized, the outcome is reported as unknown.
+     * for "appended, but the leader stepped down": only the text tells them apart. If the text is
+     * not recognized, the outcome is reported as unknown.
      */
     public static Verdict verdict(Status status) {
         String text = String.valueOf(status.getErrorMsg());

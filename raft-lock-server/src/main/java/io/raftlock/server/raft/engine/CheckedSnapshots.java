@@ -178,8 +178,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
     private final class LocalWriter extends CheckedWriter {
         /**
          * Adds the file and immediately replaces the last snapshot with the new one, so that
-         * nothing is left that could fail when the
-         * engine closes the writer.
+         * nothing is left that could fail when the engine closes the writer.
          *
          * @throws UncheckedIOException if the replacement fails, so that the engine is notified
          */

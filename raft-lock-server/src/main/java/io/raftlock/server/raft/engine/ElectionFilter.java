@@ -5,7 +5,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 
-/** Drops the engine's {@linkplain ElectionNoise routine election warnings} from the log output of a standalone node. */
+/**
+ * Drops the engine's {@linkplain ElectionNoise routine election warnings} from the log output of a
+ * standalone node.
+ */
 public final class ElectionFilter extends Filter<ILoggingEvent> {
     private final ElectionNoise noise = new ElectionNoise();
 

@@ -18,7 +18,8 @@ import java.util.concurrent.locks.Lock;
 /**
  * Triggers a JRaft node's election timeouts early, using reflection. The engine's own {@code
  * TimeoutNow} request is unsuitable, because it skips the pre-vote. This class causes only state
- * changes that the engine's timers or its shutdown could also cause. Thread-safe; methods may block.
+ * changes that the engine's timers or its shutdown could also cause. Thread-safe; methods may
+ * block.
  */
 public final class EngineElections implements ElectionControl {
     private final Node node;
@@ -97,7 +98,8 @@ public final class EngineElections implements ElectionControl {
 
     @Override
     public void abandonVote() {
-        boolean isLeaderlessFollower = withWriteLock(() -> node.getLeaderId() == null && expireIfFollower());
+        boolean isLeaderlessFollower =
+                withWriteLock(() -> node.getLeaderId() == null && expireIfFollower());
         call(() -> (isLeaderlessFollower ? handleElectionTimeout : handleVoteTimeout).invoke(node));
     }
 
@@ -113,8 +115,7 @@ public final class EngineElections implements ElectionControl {
     /**
      * Steps down and names a successor, if the node is the leader in {@code leaderTerm} and a
      * majority has its whole log. This method is needed because the engine refuses a regular
-     * leadership transfer until the term's first
-     * entry is applied.
+     * leadership transfer until the term's first entry is applied.
      *
      * @return whether the node has stepped down
      */

@@ -10,12 +10,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the engine's callbacks on pool threads, except for the <i>send
- * task</i>, which
- * makes a replicator (the engine's sender for one follower) send a new entry. That task runs inline
- * on the appending thread, which saves waking one thread per follower. The entry goes to all
- * followers immediately; if it were delayed for one follower, a stall of another follower would
- * delay every response.
+ * Runs the engine's callbacks on pool threads, except for the <i>send task</i>, which makes a
+ * replicator (the engine's sender for one follower) send a new entry. That task runs inline on the
+ * appending thread, which saves waking one thread per follower. The entry goes to all followers
+ * immediately; if it were delayed for one follower, a stall of another follower would delay every
+ * response.
  *
  * <p>When the engine submits this send task, it holds the node's write lock but not the log's lock,
  * so running it inline keeps the engine's lock order: node, then replicator. A replicator that

@@ -4,8 +4,7 @@ import com.alipay.sofa.jraft.Node;
 
 /**
  * Reads the term and log indexes of a running engine. This class takes none of the engine's locks,
- * so it never blocks,
- * and values may be slightly out of date. Thread-safe.
+ * so it never blocks, and values may be slightly out of date. Thread-safe.
  */
 public final class EnginePositions {
     private final CheckedStorage storage;

@@ -39,8 +39,10 @@ final class GroupLeadership {
     private static final String CANDIDATE = "CANDIDATE";
 
     private final String nodeId;
+
     /** The leader, as last reported by the engine. */
     private final LeaderHint hint;
+
     private final Proposer proposer;
     private final Supplier<@Nullable Node> node;
     private final Executor callbacks;

@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 
 /**
  * Runs the group's stall detection ({@link ProgressWatch}) and snapshot postponement ({@link
- * SnapshotPostponement}) on a dedicated thread. Any thread may read the results without waiting for the
- * Raft engine or the state machine.
+ * SnapshotPostponement}) on a dedicated thread. Any thread may read the results without waiting for
+ * the Raft engine or the state machine.
  */
 final class GroupProgress implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupProgress.class);
@@ -208,7 +208,9 @@ final class GroupProgress implements AutoCloseable {
         public void transferTo(String voter) {
             leadership.requestTransfer(
                     voter,
-                    failure -> failure.ifPresent(reason -> LOG.debug("The transfer failed: {}", reason)));
+                    failure ->
+                            failure.ifPresent(
+                                    reason -> LOG.debug("The transfer failed: {}", reason)));
         }
 
         @Override

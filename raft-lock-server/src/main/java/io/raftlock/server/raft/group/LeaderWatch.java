@@ -71,7 +71,8 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     @Override
     public void schedule(Runnable task, long delayMillis) {
         try {
-            Future<?> unused = executor.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
+            Future<?> unused =
+                    executor.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException stopped) {
             LOG.debug("No early election, as this node is stopping");
         }

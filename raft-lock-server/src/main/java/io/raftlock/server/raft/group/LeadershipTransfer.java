@@ -115,7 +115,9 @@ final class LeadershipTransfer {
      */
     private static boolean isAlive(Node node, PeerId candidate) {
         List<PeerId> alivePeers = aliveVoters(node);
-        return candidate.equals(PeerId.ANY_PEER) ? alivePeers.size() > 1 : alivePeers.contains(candidate);
+        return candidate.equals(PeerId.ANY_PEER)
+                ? alivePeers.size() > 1
+                : alivePeers.contains(candidate);
     }
 
     /** Returns the voters that have responded recently, this node included. */

@@ -88,8 +88,8 @@ final class Proposer {
     private volatile boolean hasStoppedAppending;
 
     /**
-     * Fires when a batch that the pacing has delayed becomes due. Polling instead would
-     * delay entries by up to one polling interval.
+     * Fires when a batch that the pacing has delayed becomes due. Polling instead would delay
+     * entries by up to one polling interval.
      */
     private final Alarm alarm = new Alarm(this::appendOffered, "raft-proposer");
 
@@ -240,8 +240,8 @@ final class Proposer {
     // -- the thread that appends
 
     /**
-     * Appends the batches that are due, or leaves them to a thread that is already appending. May be called
-     * from any thread.
+     * Appends the batches that are due, or leaves them to a thread that is already appending. May
+     * be called from any thread.
      */
     void appendOffered() {
         if (pendingAppendCalls.getAndIncrement() > 0) {

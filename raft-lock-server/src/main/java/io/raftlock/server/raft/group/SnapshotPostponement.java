@@ -36,7 +36,8 @@ final class SnapshotPostponement {
             lastCatchUpNanos = nowNanos;
         }
         isPostponementNeeded =
-                isCatchingUp || (isPostponementNeeded && nowNanos - lastCatchUpNanos < LINGER.toNanos());
+                isCatchingUp
+                        || (isPostponementNeeded && nowNanos - lastCatchUpNanos < LINGER.toNanos());
         return isPostponementNeeded && nowNanos - postponedSinceNanos < MAX_POSTPONEMENT.toNanos();
     }
 }

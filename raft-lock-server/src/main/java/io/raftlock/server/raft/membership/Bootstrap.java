@@ -81,8 +81,8 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
         /**
          * The cluster exists, and this node is not a member yet: ask again a little later.
          *
-         * @param expectedAddress the Raft address at which the cluster expects this node, or empty if it
-         *     is not expected
+         * @param expectedAddress the Raft address at which the cluster expects this node, or empty
+         *     if it is not expected
          */
         record AwaitAddition(String expectedAddress) implements Step {}
 
@@ -159,20 +159,28 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
             Introduction introduction = each.getValue().introduction();
             if (introduction != null && introduction.enrollment().isMember()) {
                 Enrollment peerEnrollment = introduction.enrollment();
-                if (newestEnrollment == null || BY_EPOCH_AND_VERSION.compare(peerEnrollment, newestEnrollment) > 0) {
+                if (newestEnrollment == null
+                        || BY_EPOCH_AND_VERSION.compare(peerEnrollment, newestEnrollment) > 0) {
                     newestEnrollment = peerEnrollment;
                     reporterId = each.getKey();
                 }
             }
         }
-        return newestEnrollment == null ? null : joinOrRefuse(ownEnrollment, newestEnrollment, reporterId);
+        return newestEnrollment == null
+                ? null
+                : joinOrRefuse(ownEnrollment, newestEnrollment, reporterId);
     }
 
-    private Step joinOrRefuse(Enrollment ownEnrollment, Enrollment newestEnrollment, String reporterId) {
-        if (!ownEnrollment.disk().isEmpty() && newestEnrollment.hasMember(nodeId, ownEnrollment.disk())) {
+    private Step joinOrRefuse(
+            Enrollment ownEnrollment, Enrollment newestEnrollment, String reporterId) {
+        if (!ownEnrollment.disk().isEmpty()
+                && newestEnrollment.hasMember(nodeId, ownEnrollment.disk())) {
             return new Step.Join(
                     ownEnrollment
-                            .withState(State.MEMBER, newestEnrollment.cluster(), newestEnrollment.members())
+                            .withState(
+                                    State.MEMBER,
+                                    newestEnrollment.cluster(),
+                                    newestEnrollment.members())
                             .withMembers(newestEnrollment.version(), newestEnrollment.members())
                             .withOrigin(newestEnrollment.origin()));
         }

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The plan for a requested membership change. The plan depends only on the request, the current membership, and which voters are alive.
+ * The plan for a requested membership change. The plan depends only on the request, the current
+ * membership, and which voters are alive.
  */
 sealed interface ChangePlan {
     /** Nothing to do: the change is already complete or in progress. */
@@ -263,7 +264,10 @@ sealed interface ChangePlan {
 
     /** Plans to remove a voter and add it back with a different disk or address. */
     private static ChangePlan removeAndAdd(
-            Membership current, MemberRecord oldMember, MemberRecord newRecord, Set<String> aliveIds) {
+            Membership current,
+            MemberRecord oldMember,
+            MemberRecord newRecord,
+            Set<String> aliveIds) {
         String refusalReason = reasonToRefuseRemoval(current, oldMember.id(), aliveIds);
         if (refusalReason == null) {
             refusalReason = addressConflict(current, newRecord.addresses());

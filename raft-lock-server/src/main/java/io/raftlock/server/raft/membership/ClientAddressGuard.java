@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Keeps a node from leading while its client address in the replicated membership differs from the one in its configuration.
- * Either address could be the right one, and nodes cannot always reach client addresses to test
- * them. The node therefore transfers leadership to a voter without such a mismatch. Owned by the
- * {@link MembershipChanger} thread.
+ * Keeps a node from leading while its client address in the replicated membership differs from the
+ * one in its configuration. Either address could be the right one, and nodes cannot always reach
+ * client addresses to test them. The node therefore transfers leadership to a voter without such a
+ * mismatch. Owned by the {@link MembershipChanger} thread.
  */
 final class ClientAddressGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ClientAddressGuard.class);

@@ -87,7 +87,10 @@ record Enrollment(
         return state == State.EMPTY || state == State.INVITED;
     }
 
-    /** Returns the member with the given id. If the member is being removed and added again, it has two records, and the newer one is returned. */
+    /**
+     * Returns the member with the given id. If the member is being removed and added again, it has
+     * two records, and the newer one is returned.
+     */
     Optional<MemberRecord> member(String id) {
         return members.stream()
                 .filter(member -> member.id().equals(id))

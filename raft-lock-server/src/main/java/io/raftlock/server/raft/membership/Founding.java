@@ -30,11 +30,13 @@ public record Founding(String disk, String membershipText) {
     }
 
     /**
-     * Generates a new cluster id and a disk id for the founding member. The other arguments are saved as the cluster's {@link Origin}.
+     * Generates a new cluster id and a disk id for the founding member. The other arguments are
+     * saved as the cluster's {@link Origin}.
      *
      * @param epochBase the number above which the cluster's fencing tokens start
      * @param graceMillis the length of the restore grace period
-     * @param tokenLead how far {@code epochBase} exceeds the lowest base that a restore would choose, which depends on the current time
+     * @param tokenLead how far {@code epochBase} exceeds the lowest base that a restore would
+     *     choose, which depends on the current time
      */
     public static Founding of(Member member, long epochBase, long graceMillis, long tokenLead) {
         String disk = Enrollment.randomId();

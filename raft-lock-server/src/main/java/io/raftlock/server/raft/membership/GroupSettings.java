@@ -33,7 +33,8 @@ public record GroupSettings(
      * Where a node keeps its log, vote and snapshots.
      *
      * @param directory the data directory, used by this node alone
-     * @param lowBytes the free disk space below which the node transfers leadership; 0 disables this check
+     * @param lowBytes the free disk space below which the node transfers leadership; 0 disables
+     *     this check
      */
     public record Storage(Path directory, long lowBytes) {}
 

@@ -12,7 +12,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** Exchanges {@link Introduction}s with other nodes to learn each node's identity and its stored record of the cluster's membership ({@link Enrollment}). */
+/**
+ * Exchanges {@link Introduction}s with other nodes to learn each node's identity and its stored
+ * record of the cluster's membership ({@link Enrollment}).
+ */
 final class Inquiry implements AutoCloseable {
     /** Enough for a round trip and an fsync at the peer, even a slow one. */
     private static final int ANSWER_TIMEOUT_MILLIS = 2_000;

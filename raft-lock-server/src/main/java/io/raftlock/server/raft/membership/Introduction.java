@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * Identifies a node in the first request and response on each peer connection.
  *
- * @param group the configured name of the cluster, as opposed to its random id, which is {@link Enrollment#cluster}
+ * @param group the configured name of the cluster, as opposed to its random id, which is {@link
+ *     Enrollment#cluster}
  * @param isInvitation whether the receiver should save {@code enrollment} as its own, while keeping
  *     its own disk id
  */
@@ -15,7 +16,8 @@ record Introduction(String group, String nodeId, boolean isInvitation, Enrollmen
     private static final String INVITES = "invites";
 
     /**
-     * Returns a stand-in for a node whose version is too old to send an introduction. Any such node that responds is assumed to be a member.
+     * Returns a stand-in for a node whose version is too old to send an introduction. Any such node
+     * that responds is assumed to be a member.
      */
     static Introduction ofOldVersion(String nodeId) {
         return new Introduction(

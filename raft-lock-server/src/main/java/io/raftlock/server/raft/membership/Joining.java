@@ -55,7 +55,8 @@ public final class Joining {
     private long lastLogNanos;
 
     /**
-     * Reads the node's {@link Enrollment}, its saved record of the cluster's membership. Writes nothing.
+     * Reads the node's {@link Enrollment}, its saved record of the cluster's membership. Writes
+     * nothing.
      *
      * @param onRemoved called when the node learns that it was removed from its cluster, or that
      *     the cluster was superseded (replaced by a restored cluster)
@@ -294,8 +295,9 @@ public final class Joining {
     }
 
     /**
-     * Checks the configured members against the voters in the Raft log, unless this node already has a replicated membership. Also saves
-     * the enrollment if the directory comes from a version that saved none.
+     * Checks the configured members against the voters in the Raft log, unless this node already
+     * has a replicated membership. Also saves the enrollment if the directory comes from a version
+     * that saved none.
      *
      * @throws NodeStartException if this node is not in the log
      */
@@ -374,7 +376,11 @@ public final class Joining {
         if (!expectedAddress.equals(self.raftAddress())) {
             return "The cluster awaits node %s at %s, not at %s: correct \"members\", or run \"raft-lock members update %s --raft %s\""
                     .formatted(
-                            self.id(), expectedAddress, self.raftAddress(), self.id(), self.raftAddress());
+                            self.id(),
+                            expectedAddress,
+                            self.raftAddress(),
+                            self.id(),
+                            self.raftAddress());
         }
         return "Node %s waits until its cluster adds it".formatted(settings.nodeId());
     }

@@ -53,7 +53,8 @@ public final class MemberRegistry implements Introductions {
     private final AtomicLong lastLogNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
 
     /**
-     * Written under this object's lock. Readers do not need the lock, which is held during disk I/O.
+     * Written under this object's lock. Readers do not need the lock, which is held during disk
+     * I/O.
      */
     private volatile Enrollment enrollment;
 
@@ -122,7 +123,8 @@ public final class MemberRegistry implements Introductions {
     synchronized void raiseEpoch(long epoch) {
         if (enrollment.isMember() && epoch > enrollment.origin().epoch()) {
             boolean unused =
-                    trySaveAndAdopt(enrollment.withOrigin(enrollment.origin().withEpochAtLeast(epoch)));
+                    trySaveAndAdopt(
+                            enrollment.withOrigin(enrollment.origin().withEpochAtLeast(epoch)));
         }
     }
 
@@ -279,7 +281,10 @@ public final class MemberRegistry implements Introductions {
         return Optional.ofNullable(discoveredPeer);
     }
 
-    /** Accepts a valid invitation to bootstrap a cluster, and saves it before this node responds. An invitation that cannot be saved has no effect. */
+    /**
+     * Accepts a valid invitation to bootstrap a cluster, and saves it before this node responds. An
+     * invitation that cannot be saved has no effect.
+     */
     private synchronized void acceptInvitation(Introduction inviter) {
         Enrollment draft = inviter.enrollment();
         if (!mayBootstrap
@@ -370,7 +375,10 @@ public final class MemberRegistry implements Introductions {
         }
         Enrollment next = enrollment.withMembers(version, members);
         boolean isRemoved = !next.hasMember(nodeId, enrollment.disk());
-        if (trySaveAndAdopt(isRemoved ? next.withState(State.REMOVED, enrollment.cluster(), members) : next)
+        if (trySaveAndAdopt(
+                        isRemoved
+                                ? next.withState(State.REMOVED, enrollment.cluster(), members)
+                                : next)
                 && isRemoved) {
             onRemoved.run();
         }

@@ -62,7 +62,9 @@ public final class MembershipChanger implements AutoCloseable {
 
         void propose(long term, Command command, Consumer<Verdict> onVerdict);
 
-        /** Transfers leadership to another member, if one takes over before the transfer times out. */
+        /**
+         * Transfers leadership to another member, if one takes over before the transfer times out.
+         */
         void transferLeadership();
 
         /** Starts to transfer leadership to the given voter. */
@@ -143,7 +145,8 @@ public final class MembershipChanger implements AutoCloseable {
                     try {
                         start(change, onResponse);
                     } catch (RuntimeException failure) {
-                        onResponse.accept(new Response.Unknown(String.valueOf(failure.getMessage())));
+                        onResponse.accept(
+                                new Response.Unknown(String.valueOf(failure.getMessage())));
                         throw failure;
                     }
                 },
@@ -363,7 +366,8 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     /**
-     * Advances the addition of whichever new member is ready, so that a member that is down does not block the others. The chosen addition moves to the front of the pending steps.
+     * Advances the addition of whichever new member is ready, so that a member that is down does
+     * not block the others. The chosen addition moves to the front of the pending steps.
      */
     private void advanceAnyAddition(long term, Membership current) {
         List<MembershipStep.Add> additions = current.nextAdditions();

@@ -35,7 +35,8 @@ enum Relation {
         if (!competes) {
             return NONE;
         }
-        // The epoch is the base of a cluster's fencing tokens; the cluster with the higher one wins.
+        // The epoch is the base of a cluster's fencing tokens; the cluster with the higher one
+        // wins.
         // An epoch of 0 means that the cluster was bootstrapped, and so has replaced no other.
         if (peerEnrollment.origin().epoch() > ownEnrollment.origin().epoch()) {
             return peerEnrollment.isMember() ? SUCCESSOR : NONE;

@@ -9,13 +9,15 @@ import java.util.Optional;
  * when its <i>delay</i> (the age of its pending work) is too long, and other voters with much
  * shorter delays form a majority. The caller supplies the current time.
  *
- * <p>Some causes of delay, such as low bandwidth on all links, affect whichever node leads. Each handover
- * therefore quadruples the tolerated delay on all nodes, until a leader has been healthy for a
- * while.
+ * <p>Some causes of delay, such as low bandwidth on all links, affect whichever node leads. Each
+ * handover therefore quadruples the tolerated delay on all nodes, until a leader has been healthy
+ * for a while.
  */
 final class GiveWayRule {
     /**
-     * The delay tolerated before any handover. It is short enough for a new leader to be elected within five seconds of the start of a stall, but longer than a healthy node takes to process its slowest entries.
+     * The delay tolerated before any handover. It is short enough for a new leader to be elected
+     * within five seconds of the start of a stall, but longer than a healthy node takes to process
+     * its slowest entries.
      */
     static final long TOLERATED_DELAY_MILLIS = 2_000;
 
@@ -25,6 +27,7 @@ final class GiveWayRule {
     private static final int MIN_DELAY_RATIO = 4;
 
     private static final long MAX_REPORT_AGE_MILLIS = 1_500;
+
     /** How long the leader must stay healthy before the handover count is reset. */
     private static final long RECOVERY_MILLIS = 3_000;
 

@@ -5,8 +5,8 @@ import io.raftlock.server.raft.progress.Delay.Stage;
 import java.util.List;
 
 /**
- * Computes a node's <i>delay</i>, the age of its pending work, from samples of its log positions. An idle node has no pending work, and so
- * no delay.
+ * Computes a node's <i>delay</i>, the age of its pending work, from samples of its log positions.
+ * An idle node has no pending work, and so no delay.
  */
 final class PendingWork {
 
@@ -17,7 +17,8 @@ final class PendingWork {
     private final SlowCommits slowCommits = new SlowCommits();
 
     /**
-     * Measures how long a stage has had work without advancing. A long backlog, such as during log replay, does not count as a stall as long as the stage keeps advancing.
+     * Measures how long a stage has had work without advancing. A long backlog, such as during log
+     * replay, does not count as a stall as long as the stage keeps advancing.
      */
     private static final class StallTimer {
         private long stalledPosition = -1;
@@ -72,7 +73,10 @@ final class PendingWork {
         return new Delay(cause.stage(), longestMillis);
     }
 
-    /** Returns the length of the current period in which commits are so slow that requests time out, or 0 if commits are not slow. */
+    /**
+     * Returns the length of the current period in which commits are so slow that requests time out,
+     * or 0 if commits are not slow.
+     */
     long slowCommitPeriodMillis() {
         return slowCommits.slowPeriodMillis();
     }

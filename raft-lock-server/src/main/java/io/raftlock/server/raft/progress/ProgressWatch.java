@@ -17,7 +17,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Watches the age of a node's pending work, makes a leader that is stuck give way (yield
- * leadership), and exchanges reports with the other nodes. Owned by a thread that neither does any of the watched work nor waits for a lock that the work needs, so that a stall cannot block the watch itself. Any thread may read the results.
+ * leadership), and exchanges reports with the other nodes. Owned by a thread that neither does any
+ * of the watched work nor waits for a lock that the work needs, so that a stall cannot block the
+ * watch itself. Any thread may read the results.
  */
 public final class ProgressWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressWatch.class);
@@ -52,11 +54,13 @@ public final class ProgressWatch {
     private final List<ThreadProbe> threadProbes;
     private final PendingWork work = new PendingWork();
     private final GiveWayRule rule = new GiveWayRule();
+
     /**
      * Records when the most advanced voter reached each log index, to measure how far the others
      * lag.
      */
     private final Timeline clusterTimeline = new Timeline();
+
     private final RecentPeak recentDelays = new RecentPeak();
 
     private long lastCheckNanos;

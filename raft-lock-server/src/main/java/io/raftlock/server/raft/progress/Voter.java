@@ -12,7 +12,9 @@ import java.util.Optional;
  *     assumed to be healthy
  */
 record Voter(String id, long silentMillis, Optional<PeerReport> report) {
-    /** Returns the longest recent delay in the voter's work, such as syncing or applying entries. */
+    /**
+     * Returns the longest recent delay in the voter's work, such as syncing or applying entries.
+     */
     long delayMillis() {
         return report.map(PeerReport::delayMillis).orElse(0L);
     }
@@ -22,7 +24,10 @@ record Voter(String id, long silentMillis, Optional<PeerReport> report) {
         return report.map(PeerReport::position).orElse(0L);
     }
 
-    /** Returns how many times in a row, according to this voter, a slow leader has handed over leadership without the cluster recovering. */
+    /**
+     * Returns how many times in a row, according to this voter, a slow leader has handed over
+     * leadership without the cluster recovering.
+     */
     int handovers() {
         return report.map(PeerReport::handovers).orElse(0);
     }

@@ -22,7 +22,8 @@ public interface WatchedNode {
     List<Executor> servingThreads();
 
     /**
-     * Returns why this node, as leader, would refuse new locks even when it is not stalled, or an empty string if there is no such reason.
+     * Returns why this node, as leader, would refuse new locks even when it is not stalled, or an
+     * empty string if there is no such reason.
      */
     String refusal();
 

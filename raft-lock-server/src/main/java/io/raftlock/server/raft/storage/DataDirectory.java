@@ -51,7 +51,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Reads the node's saved membership without modifying the directory. Returns empty if the directory is new, or was written by a version that did not save the membership.
+     * Reads the node's saved membership without modifying the directory. Returns empty if the
+     * directory is new, or was written by a version that did not save the membership.
      *
      * @throws NodeStartException if the directory belongs to another node
      */
@@ -128,7 +129,9 @@ public final class DataDirectory implements AutoCloseable {
                 failure);
     }
 
-    /** Saves the text that {@link #membership} parses. The text is on disk when this method returns. */
+    /**
+     * Saves the text that {@link #membership} parses. The text is on disk when this method returns.
+     */
     public void saveMembership(String text) throws IOException {
         DurableFile.write(root.resolve(MEMBERSHIP), text.getBytes(StandardCharsets.UTF_8));
     }

@@ -11,8 +11,8 @@ import java.nio.file.attribute.PosixFilePermission;
 
 /**
  * Queries the file system of a path. Use this class instead of {@link Files#getFileStore}, which
- * needs the path's mount point, and fails with "Mount point not found" in a
- * chroot whose root is not a mount point.
+ * needs the path's mount point, and fails with "Mount point not found" in a chroot whose root is
+ * not a mount point.
  */
 public final class Disks {
     /**

@@ -42,8 +42,9 @@ public final class DurableFile {
     }
 
     /**
-     * Makes the creation, renaming or deletion of the file durable, by syncing its parent directory. On Windows, Java cannot open
-     * a directory to sync it, so a power failure there may undo a recent rename.
+     * Makes the creation, renaming or deletion of the file durable, by syncing its parent
+     * directory. On Windows, Java cannot open a directory to sync it, so a power failure there may
+     * undo a recent rename.
      */
     public static void forceName(Path file) throws IOException {
         if (!Platform.IS_WINDOWS) {

@@ -28,6 +28,7 @@ public final class OfflineDirectory implements AutoCloseable {
 
     /** The name that the staging directory is given once its content is complete. */
     private static final String REPLACEMENT = "replacement";
+
     private static final String OLD_CONTENT = "replaced";
 
     /** Renames a file or directory durably. */

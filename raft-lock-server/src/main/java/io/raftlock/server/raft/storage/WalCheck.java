@@ -23,8 +23,8 @@ import java.util.zip.CRC32C;
  *
  * <p>The only tolerated defect is a torn last write: its record is incomplete, and nothing follows
  * it. If another record follows, the incomplete record must have been synced, and its entries may
- * have been acknowledged. The one exception is an unsynced write that earlier raft-lock versions made; see {@link
- * #isUnsyncedTruncation}.
+ * have been acknowledged. The one exception is an unsynced write that earlier raft-lock versions
+ * made; see {@link #isUnsyncedTruncation}.
  *
  * <p>A write is torn if the file ends within it, or if one of its sectors is still all zeros. Such
  * a sector was never written, since the file is preallocated with zeros (see {@link WalRoom}) and a
@@ -85,7 +85,7 @@ final class WalCheck {
      *
      * @param damage a description for the operator, if there is any damage
      * @param tornFiles undamaged files that end with a torn write, each with the offset of that
-     * write
+     *     write
      */
     record Result(Optional<String> damage, Map<Path, Integer> tornFiles) {
         Result {
@@ -294,9 +294,8 @@ final class WalCheck {
     /**
      * Whether the gap, meaning the unreadable bytes that begin at {@code gapOffset}, is a harmless
      * remnant of a log truncation. After a snapshot, earlier raft-lock versions wrote two range
-     * deletions without an fsync, so a crash could leave
-     * only the second deletion on disk, at the end of the log. No entry can be missing, as the gap
-     * is shorter than any entry.
+     * deletions without an fsync, so a crash could leave only the second deletion on disk, at the
+     * end of the log. No entry can be missing, as the gap is shorter than any entry.
      */
     private boolean isUnsyncedTruncation(int gapOffset) {
         int secondRecord = nextRecordOffset(gapOffset, DELETE_RANGE_BYTES);

@@ -22,10 +22,9 @@ import java.util.List;
  * be mistaken for old data from the file's previous use.
  *
  * <p>Preallocation never overwrites RocksDB's data, whichever thread performs it: the zeros go to
- * the current
- * end of the file (O_APPEND), and RocksDB writes at its own position, which is never beyond the
- * end. Readers treat zeros as the end of the log; {@link WalCheck} handles torn writes in the
- * preallocated space.
+ * the current end of the file (O_APPEND), and RocksDB writes at its own position, which is never
+ * beyond the end. Readers treat zeros as the end of the log; {@link WalCheck} handles torn writes
+ * in the preallocated space.
  *
  * <p>The remaining space is tracked by counting the bytes written, rather than by checking the
  * file: asking the kernel for the length of a file causes the next write to update the file's

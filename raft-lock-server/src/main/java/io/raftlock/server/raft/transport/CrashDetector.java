@@ -123,8 +123,8 @@ public final class CrashDetector implements AutoCloseable {
 
     /**
      * Whether the connection was refused. Checks the exception type, as the message depends on the
-     * locale. The operating system's connect timeout has the same type, but cannot occur here, because
-     * the probe's own timeout fires much earlier.
+     * locale. The operating system's connect timeout has the same type, but cannot occur here,
+     * because the probe's own timeout fires much earlier.
      */
     static boolean isConnectionRefused(@Nullable Throwable failure) {
         return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
  * Detects a failed peer connection by how long all its calls have gone unanswered. Reconnecting is
  * faster than waiting for TCP, which retransmits lost packets at growing intervals: after a network
  * outage of a minute, the old connection could take another minute to recover, while a new
- * connection works at once. The timeout doubles with
- * each connection that fails, which limits reconnections to a stalled peer. Thread-safe.
+ * connection works at once. The timeout doubles with each connection that fails, which limits
+ * reconnections to a stalled peer. Thread-safe.
  */
 final class FailureDetector {
     static final long MIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);

@@ -104,8 +104,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
      * Returns the executor for a request. Append requests run on the event loop, which saves two
      * thread handoffs each. They take the node's write lock, which the engine also holds while it
      * connects to a peer, so the loop may be blocked until that connection attempt ends. A thread
-     * that holds the write lock must therefore never wait for this
-     * loop: see the package's threading rules.
+     * that holds the write lock must therefore never wait for this loop: see the package's
+     * threading rules.
      */
     private static Executor executorFor(RaftMessage type, RpcProcessor<Message> processor) {
         Executor processorExecutor = processor.executor();

@@ -67,9 +67,8 @@ public final class NettyRaftRpcFactory implements RaftRpcFactory {
 
     /**
      * Returns false, regardless of RaftOptions. If replication were pipelined, the engine's own
-     * threads would
-     * have to handle append requests, and after a connection is reset, a node could be unresponsive
-     * for 15 s while those threads stop.
+     * threads would have to handle append requests, and after a connection is reset, a node could
+     * be unresponsive for 15 s while those threads stop.
      */
     @Override
     public boolean isReplicatorPipelineEnabled() {

@@ -304,9 +304,8 @@ final class NettyRpcClient implements RpcClient {
 
     /**
      * Asks the engine to start this peer's replicator. Doing so takes the engine's write lock, so
-     * it happens
-     * on another thread. If no thread is free, the engine's timer starts the replicator a little
-     * later.
+     * it happens on another thread. If no thread is free, the engine's timer starts the replicator
+     * a little later.
      */
     private void onPeerConnected(Endpoint endpoint) {
         LOG.info("Connected to peer {}", endpoint);

@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A request to a peer, and the callback for its outcome. The request is encoded into a frame as
- * soon as the call is made, because the
- * engine recycles the bytes of a request as soon as it knows the outcome. A call ends exactly once:
- * only the thread that removes it from the connection's pending calls may complete it.
+ * soon as the call is made, because the engine recycles the bytes of a request as soon as it knows
+ * the outcome. A call ends exactly once: only the thread that removes it from the connection's
+ * pending calls may complete it.
  */
 final class OutboundCall {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundCall.class);
@@ -102,7 +102,8 @@ final class OutboundCall {
     /**
      * Completes the call. Append responses are handled on the event loop, as a thread handoff would
      * cost more than handling them. All other callbacks, including all failure callbacks, may
-     * block, and so run on the callback's executor if it has one; see the package's threading rules.
+     * block, and so run on the callback's executor if it has one; see the package's threading
+     * rules.
      */
     void succeed(Message answer) {
         end();

@@ -110,7 +110,9 @@ final class PeerLink {
     }
 
     /**
-     * Waits until there is a connection. The engine calls this with its write lock held, so this method waits only for the TCP connection, never for a response from the peer. See the package's threading rules.
+     * Waits until there is a connection. The engine calls this with its write lock held, so this
+     * method waits only for the TCP connection, never for a response from the peer. See the
+     * package's threading rules.
      */
     void awaitConnected(long timeoutMillis) throws InterruptedException, RemotingException {
         if (!link.isOpen()) {

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 /**
  * Avoids split votes by letting one node go first when several lose their leader at the same
  * moment. Otherwise all would vote for themselves, and the cluster would have no leader for another
- * election timeout. This node always yields to a node with a more up-to-date log, because that
- * node would never vote for this one.
+ * election timeout. This node always yields to a node with a more up-to-date log, because that node
+ * would never vote for this one.
  *
  * <p>This class only denies pre-votes, which ask whether an election could succeed, and are not
  * binding: denying one can delay an election, but never leads to two leaders. Thread-safe.
@@ -63,8 +63,7 @@ final class PreVoteTies {
     /**
      * Returns whether this node may grant the pre-vote, and records the grant if so. The result is
      * false if this node has just requested pre-votes itself and wins the tie. This node wins if
-     * its address sorts
-     * first and its log is at least as up-to-date as the requester's.
+     * its address sorts first and its log is at least as up-to-date as the requester's.
      */
     boolean mayGrant(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();

@@ -13,9 +13,8 @@ import io.raftlock.server.wire.SocketWriter;
  *
  * <p>A connection attempt does not wait for the handshake, because the handshake needs a response
  * from the peer, which may itself be waiting for this node. The handler that an implementation adds
- * must therefore buffer frames until the handshake is
- * complete. If the handshake fails, the handler must close the connection, which fails the calls on
- * it.
+ * must therefore buffer frames until the handshake is complete. If the handshake fails, the handler
+ * must close the connection, which fails the calls on it.
  */
 public interface TransportSecurity {
     /**

@@ -19,7 +19,7 @@
  *   <li>Callbacks for failures and timeouts of calls, and for new connections, run on other
  *       threads, never on the loop.
  *   <li>Threads write their calls and responses to the socket themselves and never block: the loop
- *   later writes any bytes that the socket cannot accept immediately.
+ *       later writes any bytes that the socket cannot accept immediately.
  *   <li>All waits are limited by the connect timeout, so that breaking one of these rules cannot
  *       cause a permanent deadlock.
  * </ol>

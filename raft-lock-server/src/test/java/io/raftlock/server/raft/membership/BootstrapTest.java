@@ -250,7 +250,9 @@ class BootstrapTest {
         assertThat(nodes.turn("n1"))
                 .isInstanceOfSatisfying(
                         Step.Wait.class,
-                        wait -> assertThat(wait.description()).contains("same \"members\"", "n2 x:1"));
+                        wait ->
+                                assertThat(wait.description())
+                                        .contains("same \"members\"", "n2 x:1"));
     }
 
     /** A new node saves itself as a member before it votes. */
