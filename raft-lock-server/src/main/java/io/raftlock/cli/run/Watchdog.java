@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * A small process that enforces a job's {@link Deadlines}, even if this JVM is paused or dead. The
  * watchdog runs in its own POSIX session, so signals that a terminal or shell sends to this JVM do
  * not reach it. It reads one instruction per line, and treats end of input as the death of this
- * JVM. For use by one thread.
+ * JVM. This class is not thread-safe.
  */
 final class Watchdog implements AutoCloseable {
     private static final long EXIT_TIMEOUT_SECONDS = 2;

@@ -47,8 +47,8 @@ final class Footprint {
     private static final int WAIT_BYTES = 64;
     private static final int PLACE_IN_QUEUE_BYTES = 108;
     private static final int UNTIMED_WAIT_BYTES = 152;
-    private static final int LARGE_REQUEST_BYTES = 72;
-    private static final int SET_PASS_BYTES = 120;
+    private static final int MULTI_PERMIT_WAIT_BYTES = 72;
+    private static final int LOCK_SET_WAIT_BYTES = 120;
 
     private static final int STORED_BYTES = 288;
 
@@ -104,8 +104,8 @@ final class Footprint {
                 + ofClaim(claim)
                 + (long) claim.lockCount() * PLACE_IN_QUEUE_BYTES
                 + (claim.isUntimed() ? UNTIMED_WAIT_BYTES : 0)
-                + (claim.permits() > 1 ? LARGE_REQUEST_BYTES : 0)
-                + (claim.isLockSet() ? SET_PASS_BYTES : 0);
+                + (claim.permits() > 1 ? MULTI_PERMIT_WAIT_BYTES : 0)
+                + (claim.isLockSet() ? LOCK_SET_WAIT_BYTES : 0);
     }
 
     static long ofHold(Grant hold) {

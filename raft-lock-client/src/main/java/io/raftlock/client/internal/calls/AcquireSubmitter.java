@@ -147,6 +147,7 @@ final class AcquireSubmitter {
         if (lossReason == LossReason.FORCED) {
             throw hold.get().lostException(lossReason);
         }
+        // A hold's lender is the session that it belongs to, which can explain the loss.
         throw Errors.sessionExpired(lossReason, hold.get().lender().explanation(lossReason));
     }
 

@@ -30,7 +30,7 @@ final class SenderFilter {
         this.members = members;
     }
 
-    /** Whether the sender is a member, or any node may send this request. */
+    /** Returns true if the sender is a member, or if the request needs no membership. */
     boolean accepts(Message request) {
         Set<String> nodes = members.get();
         String sender = nodes.isEmpty() ? null : RaftMessage.senderOf(request);
