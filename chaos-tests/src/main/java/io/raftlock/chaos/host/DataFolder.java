@@ -61,6 +61,9 @@ public final class DataFolder {
      * @throws UncheckedIOException if the disk does not work
      */
     public void erase() {
+        // Undo a temporary loss first. Otherwise the misspelt path would stay in the configuration,
+        // or the old data would stay on the disk, and later faults would act on the wrong data.
+        restore();
         Unchecked.run(
                 () -> {
                     Folders.delete(folder);

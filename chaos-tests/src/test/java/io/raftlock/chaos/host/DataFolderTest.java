@@ -74,6 +74,26 @@ class DataFolderTest {
         assertThat(data.isSettled()).isTrue();
     }
 
+    @Test
+    void erasingDuringAMisspellingCorrectsTheConfiguration() throws IOException {
+        isErasedDuring(DataFolder::misspell);
+    }
+
+    @Test
+    void erasingDuringAWipeLeavesNoOldData() throws IOException {
+        isErasedDuring(DataFolder::wipe);
+    }
+
+    private void isErasedDuring(Consumer<DataFolder> loss) throws IOException {
+        loss.accept(data);
+
+        data.erase();
+        data.restore();
+
+        assertThat(named()).isEqualTo(folder).isEmptyDirectory();
+        assertThat(top.toFile().list()).containsExactlyInAnyOrder("data", "node.yaml");
+    }
+
     private void comesBackAfter(Consumer<DataFolder> loss, boolean isThere) throws IOException {
         loss.accept(data);
         assertThat(data.isLost()).isTrue();
