@@ -4,6 +4,7 @@ import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.schedule.Schedule;
 import io.raftlock.chaos.schedule.Step;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -22,6 +24,9 @@ import java.util.function.Supplier;
 public final class FaultTimeline {
     /** Kind of the events that report that a fault could not begin or end. */
     public static final String TOOL_FAILED = "fault-failed";
+
+    /** Kind of the events that give a step's number and the pause before it, in milliseconds. */
+    public static final String PAUSED = "schedule-paused";
 
     /** How long a step waits for a leader or for another disk fault before it is skipped. */
     private static final long MOST_WAIT_NANOS = 3_000_000_000L;
@@ -36,6 +41,17 @@ public final class FaultTimeline {
     private final Consumer<Event> events;
     private final Deque<Planned> planned = new ArrayDeque<>();
     private final List<Running> running = new ArrayList<>();
+
+    private long lastTickNanos;
+    private long maxPauseNanos;
+    private BooleanSupplier isMajorityUp = () -> true;
+
+    /**
+     * The total time for which the schedule has paused. All remaining steps are this much later.
+     */
+    private long pausedNanos;
+
+    private long reportedPauseNanos;
 
     /**
      * The state of the cluster.
@@ -76,11 +92,24 @@ public final class FaultTimeline {
         this.injector = injector;
         this.standing = standing;
         this.events = events;
+        lastTickNanos = fromNanos;
         long at = fromNanos;
         for (Step step : schedule.steps()) {
             at += step.afterMillis() * NANOS_PER_MILLI;
             planned.add(new Planned(planned.size(), step, at));
         }
+    }
+
+    /**
+     * Lets the schedule pause while a majority of the nodes has yet to start, provided that there
+     * is no leader and all faults are past their planned end. Where nodes restart slowly, the next
+     * steps would otherwise find no target, or extend the outage.
+     *
+     * @param maxTotal the limit for all pauses together
+     */
+    public void allowPauses(Duration maxTotal, BooleanSupplier isMajorityUp) {
+        maxPauseNanos = maxTotal.toNanos();
+        this.isMajorityUp = isMajorityUp;
     }
 
     /** Whether all faults have ended. */
@@ -102,6 +131,10 @@ public final class FaultTimeline {
 
     /** Begins and ends faults that are due. Must be called often. */
     public void tick(long nowNanos) {
+        if (pausedNanos < maxPauseNanos && isRecovering()) {
+            pausedNanos = Math.min(maxPauseNanos, pausedNanos + (nowNanos - lastTickNanos));
+        }
+        lastTickNanos = nowNanos;
         for (Iterator<Running> each = running.iterator(); each.hasNext(); ) {
             Running one = each.next();
             if (one.isOver(nowNanos)) {
@@ -111,12 +144,22 @@ public final class FaultTimeline {
                 one.active.tick(nowNanos);
             }
         }
-        while (!planned.isEmpty() && nowNanos - planned.peek().atNanos >= 0) {
+        while (!planned.isEmpty() && overdueNanos(planned.peek(), nowNanos) >= 0) {
             if (!begin(planned.peek(), nowNanos)) {
                 return;
             }
             planned.remove();
         }
+    }
+
+    private boolean isRecovering() {
+        return running.stream().allMatch(fault -> lastTickNanos - fault.untilNanos >= 0)
+                && !isMajorityUp.getAsBoolean()
+                && standing.get().view().leader().isEmpty();
+    }
+
+    private long overdueNanos(Planned step, long nowNanos) {
+        return nowNanos - pausedNanos - step.atNanos;
     }
 
     /** Ends all current faults and skips the remaining steps. */
@@ -132,7 +175,7 @@ public final class FaultTimeline {
         Standing now = standing.get();
         Optional<Targets> targets = now.view().of(next.step.role(), next.step.pick());
         if (targets.isEmpty() || isBehindDiskFault(next)) {
-            if (nowNanos - next.atNanos < MOST_WAIT_NANOS) {
+            if (overdueNanos(next, nowNanos) < MOST_WAIT_NANOS) {
                 return false;
             }
             reportBeginning(next, nowNanos, "", now);
@@ -180,6 +223,16 @@ public final class FaultTimeline {
     }
 
     private void reportBeginning(Planned step, long nowNanos, String targets, Standing now) {
+        long pauseMillis = (pausedNanos - reportedPauseNanos) / NANOS_PER_MILLI;
+        reportedPauseNanos = pausedNanos;
+        if (pauseMillis > 0) {
+            events.accept(
+                    new Event.Noted(
+                            nowNanos,
+                            PAUSED,
+                            String.valueOf(step.number),
+                            String.valueOf(pauseMillis)));
+        }
         events.accept(
                 new Event.FaultBegan(
                         nowNanos,

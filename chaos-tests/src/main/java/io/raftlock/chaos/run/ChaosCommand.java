@@ -52,7 +52,8 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--minutes",
             paramLabel = "N",
-            description = "Duration of the faults in a random run (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Duration of the faults in a random run, excluding pauses for slow restarts (default: ${DEFAULT-VALUE}).")
     private int minutes = 10;
 
     @Option(

@@ -40,7 +40,7 @@ final class Driver {
     /** After so long without a command, a node closes its session for a Redis client. */
     private static final Duration REDIS_IDLE = Duration.ofSeconds(30);
 
-    /** Runs with a shorter schedule do not wait for that. */
+    /** Shorter schedules keep their exact timing, and do not wait for {@link #REDIS_IDLE}. */
     private static final Duration LONG_SCHEDULE = Duration.ofMinutes(2);
 
     private static final int MAX_LOAD_PER_PROCESSOR = 6;
@@ -97,11 +97,7 @@ final class Driver {
         begin(Phase.BASELINE);
         pass(durations.baseline());
         begin(Phase.FAULTS);
-        timeline = timelineOf(schedule.steps());
-        until(
-                "the faults are over",
-                Duration.ofMillis(schedule.lengthMillis()).plusSeconds(120),
-                timeline::isOver);
+        injectFaults();
         begin(Phase.RECOVERY);
         timeline.endAll();
         until("all nodes run and follow one leader", RECOVERY_BOUND, this::isWhole);
@@ -116,6 +112,33 @@ final class Driver {
         begin(Phase.STOP);
         stopNodes();
         progress.end();
+    }
+
+    private void injectFaults() {
+        Duration length = Duration.ofMillis(schedule.lengthMillis());
+        Duration maxPauses = isLongRun() ? length : Duration.ZERO;
+        timeline = timelineOf(schedule.steps());
+        timeline.allowPauses(maxPauses, this::isMajorityUp);
+        until("the faults are over", length.plus(maxPauses).plusSeconds(120), timeline::isOver);
+    }
+
+    private boolean isMajorityUp() {
+        return processes.nodes().keySet().stream().filter(this::isUp).count()
+                > schedule.nodes() / 2;
+    }
+
+    /** Whether a node responds and has finished starting. */
+    private boolean isUp(String node) {
+        return processes.watcher().silentFor(node).toNanos() < SECOND_NANOS
+                && processes
+                        .watcher()
+                        .latest(node)
+                        .filter(seen -> !seen.role().equals("UNINITIALIZED"))
+                        .isPresent();
+    }
+
+    private boolean isLongRun() {
+        return schedule.lengthMillis() >= LONG_SCHEDULE.toMillis();
     }
 
     private void addUsers() {
@@ -185,7 +208,7 @@ final class Driver {
 
     private void awaitEmpty() {
         long ofRedis = Clients.countOfRedis(schedule) * schedule.nodes();
-        boolean awaitsRedis = ofRedis > 0 && schedule.lengthMillis() >= LONG_SCHEDULE.toMillis();
+        boolean awaitsRedis = ofRedis > 0 && isLongRun();
         Duration bound = GRACE.plusMillis(2 * Clients.longestTtlMillis(schedule));
         until(
                 "no node has sessions, holds or waits",

@@ -59,7 +59,10 @@ final class Judge {
                         .withBounds(
                                 CheckSettings.DEFAULT.times().gap(),
                                 Bounds.of(
-                                        withActualDurations(options.schedule(), history), slowness),
+                                        withActualDurations(
+                                                withPauses(options.schedule(), history.events()),
+                                                history),
+                                        slowness),
                                 LONGEST_ANSWER);
         Evidence evidence = new Evidence(history, ledger, settings);
         return new Outcome(Judgement.of(evidence), evidence, slowness);
@@ -71,6 +74,22 @@ final class Judge {
      * @param slowness factor by which the bounds in time were multiplied
      */
     record Outcome(Judgement judgement, Evidence evidence, double slowness) {}
+
+    /**
+     * Returns the schedule with the pauses of the run. Without them, a fault that ended late would
+     * seem to overlap the steps that waited for it, and would extend their bounds.
+     */
+    static Schedule withPauses(Schedule planned, List<Event> events) {
+        List<Step> steps = new ArrayList<>(planned.steps());
+        for (Event event : events) {
+            if (event instanceof Event.Noted noted && noted.kind().equals(FaultTimeline.PAUSED)) {
+                int number = Integer.parseInt(noted.where());
+                Step step = steps.get(number);
+                steps.set(number, step.after(step.afterMillis() + Integer.parseInt(noted.text())));
+            }
+        }
+        return planned.with(steps);
+    }
 
     /**
      * Returns the schedule with the actual durations: some faults last until they had their effect.

@@ -10,6 +10,7 @@ import io.raftlock.chaos.schedule.Step;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -141,6 +142,61 @@ class FaultTimelineTest {
         assertThat(done).containsExactly("WIPED_DISK of n1 at 0", "POWER_CUT of n1 at 50");
     }
 
+    @Test
+    void theSchedulePausesFromTheEndOfAFaultUntilThereIsALeader() {
+        FaultTimeline timeline = afterKillingTheLeader(Duration.ofMinutes(1));
+
+        run(timeline, 20_000);
+        leader = Optional.of("n2");
+        run(timeline, 30_000);
+
+        assertThat(done).contains("PAUSE of n2 at 24000");
+        assertThat(events)
+                .contains(
+                        new Event.Noted(
+                                FROM_NANOS + 24_000_000_000L, FaultTimeline.PAUSED, "2", "19000"));
+    }
+
+    @Test
+    void theScheduleDoesNotPauseForAMajorityThatElectsNoLeader() {
+        isMajorityUp = true;
+        FaultTimeline timeline = afterKillingTheLeader(Duration.ofMinutes(1));
+
+        run(timeline, 8_000);
+
+        assertThat(timeline.isOver()).isTrue();
+    }
+
+    @Test
+    void plannedOverlapsAreNotPostponed() {
+        run(afterKillingTheLeader(Duration.ofMinutes(1)), 2_000);
+
+        assertThat(done).contains("CLIENT_CUT of c1 at 500");
+    }
+
+    @Test
+    void theScheduleResumesWithoutALeaderAtItsLimitForPauses() {
+        FaultTimeline timeline = afterKillingTheLeader(Duration.ofSeconds(10));
+
+        run(timeline, 17_990);
+        assertThat(timeline.isOver()).isFalse();
+        run(timeline, 18_000);
+
+        assertThat(timeline.isOver()).isTrue();
+    }
+
+    private FaultTimeline afterKillingTheLeader(Duration maxPauses) {
+        FaultTimeline timeline =
+                timeline(
+                        Step.of(0, FaultKind.KILL, Role.LEADER, 1_000),
+                        Step.of(500, FaultKind.CLIENT_CUT, Role.CLIENT, 100),
+                        Step.of(4_500, FaultKind.PAUSE, Role.LEADER, 100));
+        timeline.allowPauses(maxPauses, () -> isMajorityUp);
+        run(timeline, 0);
+        leader = Optional.empty();
+        return timeline;
+    }
+
     private static Step[] lostDiskThenPowerCut(int afterMillis) {
         return new Step[] {
             Step.of(0, FaultKind.WIPED_DISK, Role.LEADER, 100),
@@ -150,6 +206,7 @@ class FaultTimelineTest {
 
     private boolean mayBeAbandoned = true;
     private boolean isDone = true;
+    private boolean isMajorityUp;
     private long nowMillis;
 
     private void run(FaultTimeline timeline, long untilMillis) {
