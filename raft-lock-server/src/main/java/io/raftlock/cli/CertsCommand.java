@@ -2,6 +2,7 @@ package io.raftlock.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.netty.util.NetUtil;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.raft.storage.FileOwner;
@@ -126,6 +127,12 @@ final class CertsCommand implements Callable<Integer> {
     private static List<String> parseHosts(String text) {
         List<String> hosts = List.of(text.split(",", -1));
         for (String host : hosts) {
+            if (host.contains(":") && !NetUtil.isValidIpV6Address(host)) {
+                throw new CommandException(
+                        ExitCode.CANNOT_START,
+                        "found host \"%s\", expected a host name or an IP address without a port"
+                                .formatted(host));
+            }
             try {
                 HostPort unused = new HostPort(host.contains(":") ? "[" + host + "]" : host, 1);
             } catch (IllegalArgumentException invalid) {

@@ -55,6 +55,7 @@ class CertsCommandTest {
         "ca=host,          and not ca",
         "n1=,              'found host \"\", expected a host name or an IP address'",
         "n1=b\u00FCcher.example, expected a host name or an IP address",
+        "n1=10.0.0.1:7401, an IP address without a port",
         "--days=0,         'found 0 days, expected 1 to 3650'",
     })
     void whatCannotBeInACertificateIsRefusedAndNothingWritten(String argument, String message) {
