@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -22,7 +22,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 data:
   # Running nodes follow log-level. The members are here so that scaling restarts no pod.
   node.yaml: |
@@ -41,7 +41,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 data:
   RAFT_LOCK_BOOTSTRAP: "false"
 ---
@@ -52,7 +52,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
@@ -73,7 +73,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: api
 spec:
   selector:
@@ -88,7 +88,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
   annotations:
     checksum/pod: "0c5a3805cb5fb428343f2fee8092980a40e3e4f16d2f265b57b7c3cdc7a18a9d"
 spec:

@@ -15,7 +15,7 @@
     <!-- The tests end before the optimizing compiler pays off. -->
     <argLine>-XX:TieredStopAtLevel=1</argLine>
     <java.version>17</java.version>
-    <raft-lock.version>0.3.0</raft-lock.version>
+    <raft-lock.version>0.4.0</raft-lock.version>
   </properties>
   <dependencies>
     <!-- Only for instances that carry the cluster themselves. -->
