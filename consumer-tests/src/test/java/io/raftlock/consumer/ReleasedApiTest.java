@@ -2,7 +2,9 @@ package io.raftlock.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,20 +25,22 @@ import javax.tools.ToolProvider;
 
 /**
  * The published artifacts keep the {@link Signatures} of all releases, which are listed in {@code
- * src/test/api}. With {@code -Dapi.record}, those of this build are added to the lists.
+ * src/test/api}. With {@code -Dapi.record}, those of this build are added to the lists, except for
+ * {@link Internals}. Internals that are already listed stay listed and checked.
  */
 class ReleasedApiTest {
     private static final Path LISTS = Path.of("src", "test", "api");
     private static final String INDENT = "  ";
+    private static final Internals INTERNALS = new Internals();
 
-    /** Where not all public types are for programs, those that are. */
-    private static final Map<String, String> API =
-            Map.of(
-                    "raft-lock-client",
-                    "io.raftlock.(client|client.guard|protocol|tls).\\w+",
-                    "raft-lock-server",
-                    "io.raftlock.(cli.Main|server.(RaftLockServer|config.\\w+"
-                            + "|raft.(EntryObserver|FatalHandler|Node\\w+Exception)))");
+    @BeforeAll
+    static void findInternals() throws IOException {
+        String byDefault = Checkout.elements(Checkout.ROOT.resolve("pom.xml"), "public.api").get(0);
+        for (Path module : artifacts().map(ReleasedApiTest::module).toList()) {
+            List<String> own = Checkout.elements(module.resolve("pom.xml"), "public.api");
+            INTERNALS.scan(module.resolve("src/main/java"), own.isEmpty() ? byDefault : own.get(0));
+        }
+    }
 
     static Stream<String> artifacts() {
         return Release.publishedModules().keySet().stream()
@@ -47,16 +51,17 @@ class ReleasedApiTest {
     @MethodSource("artifacts")
     void theReleasedSignaturesStay(String artifact) throws IOException {
         Path list = LISTS.resolve(artifact + ".txt");
+        List<Path> classPath = artifacts().map(ReleasedApiTest::classes).toList();
+        Map<String, Set<String>> released = read(list);
         Map<String, Set<String>> current =
-                Signatures.of(
-                        classes(artifact),
-                        API.getOrDefault(artifact, ".*"),
-                        artifacts().map(ReleasedApiTest::classes).toList());
-        assertThat(breaks(read(list), current))
+                Signatures.of(classes(artifact), released.keySet(), classPath);
+        assertThat(breaks(released, current))
                 .as("changes of %s that break programs built with a release", artifact)
                 .isEmpty();
         if (Boolean.getBoolean("api.record")) {
-            write(current, list);
+            Map<String, Set<String>> api =
+                    Signatures.ofApi(classes(artifact), INTERNALS, classPath);
+            write(recorded(released, current, api), list);
         }
     }
 
@@ -88,6 +93,91 @@ class ReleasedApiTest {
         }
     }
 
+    @Test
+    void theModulesDeclareWhatIsInternal() {
+        assertThat(
+                        List.of(
+                                "client.RaftLockClient",
+                                "protocol.SessionId",
+                                "server.config.NodeConfig",
+                                "embedded.EmbeddedNode"))
+                .noneMatch(name -> INTERNALS.hasType("io.raftlock." + name));
+        assertThat(List.of("protocol.Request.Hello", "tls.PemFile", "server.config.ConfigKeys"))
+                .allMatch(name -> INTERNALS.hasType("io.raftlock." + name));
+    }
+
+    @Test
+    @Tag("slow")
+    void recordingAddsOnlyApiAndKeepsWhatIsListed(@TempDir Path folder) throws IOException {
+        Map<String, Set<String>> released =
+                compiled(
+                        "interface A { interface Old { void listed(); } }",
+                        folder.resolve("before"));
+        Path after = folder.resolve("after");
+        Files.writeString(
+                Files.createDirectories(after.resolve("io/raftlock")).resolve("Undocumented.java"),
+                "package io.raftlock; public interface Undocumented {}");
+        Map<String, Set<String>> current =
+                compiled(
+                        """
+                        interface A extends Undocumented {
+                            /** Internal, not public API. */
+                            interface Old { default void listed() {} default void added() {} }
+                            /** Internal, not
+                             * public API. */
+                            interface Marked { interface Nested {} }
+                            interface Added { void required(Marked marked); }
+                            /** Internal, not public API. */
+                            int LIMIT = 1;
+                            /** Internal, not public API. */
+                            default void overloaded(String... marked) {}
+                            default void overloaded(int unmarked) {}
+                            default void uses(java.util.List<Marked.Nested> nested) {}
+                            default void uses(Undocumented... undocumented) {}
+                        }
+                        """,
+                        after);
+        Internals internals = new Internals();
+        internals.scan(after, "io/other/*.java, io/raftlock/A.java");
+
+        Map<String, Set<String>> recorded =
+                recorded(released, current, Signatures.ofApi(after, internals, List.of()));
+
+        assertThat(recorded)
+                .isEqualTo(
+                        Map.of(
+                                "io.raftlock.A", interfaceWith("void overloaded(int)"),
+                                "io.raftlock.A.Old", interfaceWith("void listed()"),
+                                "io.raftlock.A.Added",
+                                        interfaceWith("abstract void required(A.Marked)")));
+        assertThat(breaks(recorded, current)).isEmpty();
+    }
+
+    private static Set<String> interfaceWith(String member) {
+        return Set.of("is interface", Signatures.OPEN, member);
+    }
+
+    /** Returns the next list: the released lines in their current form, and all of the API. */
+    private static Map<String, Set<String>> recorded(
+            Map<String, Set<String>> released,
+            Map<String, Set<String>> current,
+            Map<String, Set<String>> api) {
+        Map<String, Set<String>> types = new TreeMap<>(api);
+        for (String type : released.keySet()) {
+            Set<String> lines = new TreeSet<>(api.getOrDefault(type, Set.of()));
+            for (String line : released.get(type)) {
+                lines.add(current.get(type).contains(line) ? line : relaxed(line));
+            }
+            types.put(type, lines);
+        }
+        return types;
+    }
+
+    /** Removes a modifier that a member can lose without breaking programs. */
+    private static String relaxed(String line) {
+        return line.replaceFirst("^(abstract|final) ", "");
+    }
+
     private static List<String> breaks(
             Map<String, Set<String>> released, Map<String, Set<String>> current) {
         List<String> breaks = new ArrayList<>();
@@ -99,8 +189,7 @@ class ReleasedApiTest {
                 continue;
             }
             for (String line : before) {
-                if (!now.contains(line)
-                        && !now.contains(line.replaceFirst("^(abstract|final) ", ""))) {
+                if (!now.contains(line) && !now.contains(relaxed(line))) {
                     breaks.add(type + " has changed or lost: " + line);
                 }
             }
@@ -115,10 +204,12 @@ class ReleasedApiTest {
         return breaks;
     }
 
+    private static Path module(String artifact) {
+        return Checkout.ROOT.resolve(Release.publishedModules().get(artifact));
+    }
+
     private static Path classes(String artifact) {
-        return Checkout.ROOT
-                .resolve(Release.publishedModules().get(artifact))
-                .resolve("target/classes");
+        return module(artifact).resolve("target/classes");
     }
 
     private static Map<String, Set<String>> compiled(String type, Path folder) throws IOException {
@@ -126,9 +217,16 @@ class ReleasedApiTest {
         Files.writeString(source, "package io.raftlock; public " + type);
         assertThat(
                         ToolProvider.getSystemJavaCompiler()
-                                .run(null, null, null, "-proc:none", source.toString()))
+                                .run(
+                                        null,
+                                        null,
+                                        null,
+                                        "-proc:none",
+                                        "-sourcepath",
+                                        folder.toString(),
+                                        source.toString()))
                 .isZero();
-        return Signatures.of(folder, ".*", List.of());
+        return Signatures.of(folder, Set.of("io.raftlock.A"), List.of());
     }
 
     private static Map<String, Set<String>> read(Path list) throws IOException {

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,9 +52,11 @@ final class Signatures {
     private static final String ANNOTATION = "@[\\w.]+ ";
 
     private final JavacTask compiler;
+    private final Internals omitted;
     private final Map<String, Set<String>> types = new TreeMap<>();
 
-    private Signatures(List<Path> classPath) {
+    private Signatures(List<Path> classPath, Internals omitted) {
+        this.omitted = omitted;
         String path = join(classPath, Path::toString, File.pathSeparator);
         List<String> options = List.of("-proc:none", "-cp", path);
         compiler =
@@ -62,16 +65,31 @@ final class Signatures {
                                 .getTask(null, null, null, options, null, null);
     }
 
-    /** Returns the lines of each public type in the folder whose name matches. */
-    static Map<String, Set<String>> of(Path folder, String names, List<Path> classPath)
+    /** Returns all lines of the public types with these names, and of the types nested in them. */
+    static Map<String, Set<String>> of(Path folder, Set<String> names, List<Path> classPath)
+            throws IOException {
+        return describe(folder, names::contains, classPath, new Internals());
+    }
+
+    /**
+     * Returns the lines of each public type, except for what is internal or uses an internal type.
+     */
+    static Map<String, Set<String>> ofApi(Path folder, Internals internals, List<Path> classPath)
+            throws IOException {
+        return describe(folder, name -> !internals.hasType(name), classPath, internals);
+    }
+
+    private static Map<String, Set<String>> describe(
+            Path folder, Predicate<String> names, List<Path> classPath, Internals omitted)
             throws IOException {
         Signatures signatures =
-                new Signatures(Stream.concat(Stream.of(folder), classPath.stream()).toList());
+                new Signatures(
+                        Stream.concat(Stream.of(folder), classPath.stream()).toList(), omitted);
         try (Stream<Path> files = Files.walk(folder.resolve("io"))) {
             files.map(file -> folder.relativize(file).toString().replace(File.separatorChar, '.'))
                     .filter(file -> file.matches("[\\w.]+\\.class"))
                     .map(file -> file.replaceFirst("\\.class$", ""))
-                    .filter(name -> name.matches(names))
+                    .filter(names)
                     .forEach(
                             name ->
                                     signatures.add(
@@ -84,7 +102,7 @@ final class Signatures {
     }
 
     private void add(TypeElement type) {
-        if (!isVisible(type)) {
+        if (!isVisible(type) || omitted.hasType(type.getQualifiedName().toString())) {
             return;
         }
         boolean isOpen = isOpen(type);
@@ -95,7 +113,13 @@ final class Signatures {
         }
         addSupertypes(type.asType(), lines);
         for (Element member : members(type)) {
-            lines.add(modifiers(member, isOpen) + signature(member, type));
+            String line = modifiers(member, isOpen) + signature(member, type);
+            boolean isInternal =
+                    omitted.hasMember(member) || omitted.appearIn(line.replaceAll(ANNOTATION, ""));
+            // Programs depend on every method that they must implement.
+            if (!isInternal || line.startsWith("abstract ")) {
+                lines.add(line);
+            }
         }
         Name ownPackage = compiler.getElements().getPackageOf(type).getQualifiedName();
         String wellKnown =
@@ -104,6 +128,9 @@ final class Signatures {
         types.put(
                 type.getQualifiedName().toString(),
                 lines.stream()
+                        // The compiler prints the binary name of a nested type that it has not
+                        // loaded.
+                        .map(line -> line.replace('$', '.'))
                         .map(line -> line.replaceAll(ANNOTATION, "").replaceAll(wellKnown, ""))
                         .collect(Collectors.toCollection(TreeSet::new)));
         ElementFilter.typesIn(type.getEnclosedElements()).forEach(this::add);
@@ -144,7 +171,8 @@ final class Signatures {
                 continue;
             }
             boolean isOwn = parent.toString().startsWith(OWN);
-            if (!isOwn || isVisible(compiler.getTypes().asElement(parent))) {
+            if ((!isOwn || isVisible(compiler.getTypes().asElement(parent)))
+                    && !omitted.appearIn(parent.toString())) {
                 lines.add("extends " + parent);
             }
             if (isOwn) {
