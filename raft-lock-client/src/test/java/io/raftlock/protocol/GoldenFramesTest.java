@@ -366,6 +366,13 @@ class GoldenFramesTest {
         response(
                 "response.busiest",
                 new Response.Busiest("n", 300_000, List.of(new LockActivity(NAME, 1, 2, 3))));
+        request(
+                "request.acquire.nested",
+                ExtraTerms.NONE
+                        .with(ExtraTerm.NESTED_IN, 7)
+                        .addTo(
+                                new Request.Acquire(
+                                        session, 9, 8, true, new LockRequest(name, 3, 0, ""))));
         KeyVersion version = new KeyVersion(true, 0x5000, 9);
         KeyTransaction unchanged =
                 new KeyTransaction(List.of(NAME), List.of(version.toTest(0)), List.of(), false);

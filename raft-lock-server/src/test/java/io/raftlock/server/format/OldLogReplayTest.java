@@ -21,7 +21,15 @@ import java.util.zip.GZIPInputStream;
  */
 class OldLogReplayTest {
     @ParameterizedTest
-    @ValueSource(strings = {"format-5-a", "format-5-b", "format-6-a", "format-6-b"})
+    @ValueSource(
+            strings = {
+                "format-5-a",
+                "format-5-b",
+                "format-6-a",
+                "format-6-b",
+                "format-7-a",
+                "format-7-b"
+            })
     void everyEntryLeadsToTheSameDigest(String log) throws IOException {
         List<String> lines;
         try (InputStream in =
