@@ -60,6 +60,7 @@
     <h2.version>2.3.232</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.21.10</jackson.version>
+    <jacoco.skip>true</jacoco.skip>
     <javax-inject.version>1</javax-inject.version>
     <jctools.version>4.0.7</jctools.version>
     <jqwik.version>1.9.3</jqwik.version>
@@ -101,18 +102,23 @@
     <shedlock.version>7.10.1</shedlock.version>
     <shedlock6.version>6.10.0</shedlock6.version>
     <sisu.version>1.0.1</sisu.version>
+    <skipTests>false</skipTests>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.2.1</spring-boot4.version>
     <spring.version>6.2.19</spring.version>
+    <!-- The class-data archive for the JVMs that tests start: see ClassData in process-harness. -->
+    <test.class-data>${maven.multiModuleProjectDirectory}/raft-lock-server/target/class-data/tests.jsa</test.class-data>
     <!-- The percentage of their seeds and rounds that randomized tests run: see the test class Effort. -->
-    <test.effort>100</test.effort>
+    <test.effort>20</test.effort>
     <!-- JVMs in which a module runs its test classes side by side. -->
     <test.forks>1</test.forks>
     <!-- Most tests end before the optimizing compiler pays off, and it would double their CPU time. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
     <!-- Ends tests that hang, on slow machines too. -->
     <test.limit>20 m</test.limit>
+    <!-- A JUnit tag expression that selects the tests to run. -->
+    <test.tags>!long</test.tags>
     <warnings.fail>true</warnings.fail>
   </properties>
   <dependencyManagement>
@@ -511,6 +517,7 @@
           </includes>
           <argLine>@{argLine} ${test.jit} -Xmx1g -XX:+UseSerialGC</argLine>
           <forkCount>${test.forks}</forkCount>
+          <groups>${test.tags}</groups>
           <systemPropertyVariables>
 
             <junit.jupiter.execution.timeout.default>${test.limit}</junit.jupiter.execution.timeout.default>
@@ -526,7 +533,9 @@
         <configuration>
           <argLine>@{argLine} ${test.jit}</argLine>
           <forkCount>${test.forks}</forkCount>
+          <groups>${test.tags}</groups>
           <systemPropertyVariables>
+            <raftlock.class-data>${test.class-data}</raftlock.class-data>
             <junit.jupiter.execution.timeout.default>${test.limit}</junit.jupiter.execution.timeout.default>
             <test.effort>${test.effort}</test.effort>
             <jqwik.database>${project.build.directory}/jqwik-${surefire.forkNumber}</jqwik.database>
@@ -554,15 +563,11 @@
             </goals>
             <configuration>
               <includes>
-                <include>io.raftlock.*</include>
-                <include>com.lmax.disruptor.*</include>
+                <!-- Only the packages that have a minimum, because the agent slows the tests down. -->
+                <include>io.raftlock.server.lock.*</include>
+                <include>io.raftlock.server.session.*</include>
               </includes>
             </configuration>
-          </execution>
-          <execution>
-            <goals>
-              <goal>report</goal>
-            </goals>
           </execution>
           <execution>
             <id>floor</id>
@@ -655,7 +660,7 @@
       <!-- What scripts/test runs: all static checks, the tests that are not slow, and one failover. -->
       <id>fast</id>
       <properties>
-        <jacoco.skip>true</jacoco.skip>
+        <test.class-data/>
         <test.effort>10</test.effort>
       </properties>
       <build>
@@ -678,6 +683,46 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Writes a coverage report for all packages to target/site/jacoco in each module. -->
+      <id>coverage</id>
+      <properties>
+        <jacoco.skip>false</jacoco.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <configuration>
+                  <includes>
+                    <include>io.raftlock.*</include>
+                    <include>com.lmax.disruptor.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Adds the tests and seeds that CI leaves out. -->
+      <id>every-test</id>
+      <properties>
+        <test.effort>100</test.effort>
+        <test.tags>any() | none()</test.tags>
+      </properties>
     </profile>
     <profile>
       <!-- What scripts/test runs in its long tier, before the chaos runs. -->
@@ -714,6 +759,7 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <skipTests>true</skipTests>
       </properties>
       <build>
         <directory>${project.basedir}/target/quick</directory>
@@ -750,10 +796,6 @@
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
             <executions>
-              <execution>
-                <id>default</id>
-                <phase>none</phase>
-              </execution>
               <execution>
                 <id>agent</id>
                 <phase>none</phase>

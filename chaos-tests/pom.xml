@@ -11,7 +11,7 @@
   <description>Faults on real processes, and checks of what clients saw.</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
   </properties>
   <dependencies>
     <dependency>
@@ -31,12 +31,6 @@
       <groupId>io.raftlock</groupId>
       <artifactId>raft-lock-server</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.raftlock</groupId>
-      <artifactId>raft-lock-server</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
     </dependency>
     <dependency>
       <groupId>io.raftlock</groupId>
@@ -143,7 +137,9 @@
             </goals>
             <configuration>
               <forkCount>1</forkCount>
-              <groups>alone</groups>
+              <!-- A class can have tests in both executions, and would overwrite its report. -->
+              <reportNameSuffix>alone</reportNameSuffix>
+              <groups>alone &amp; (${test.tags})</groups>
             </configuration>
           </execution>
         </executions>
@@ -173,6 +169,31 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- For scripts/test, which runs these tests once the other modules are done. -->
+      <id>without-chaos-its</id>
+      <properties>
+        <skipITs>true</skipITs>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A build with -Dquick makes no test jar. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlock</groupId>
+          <artifactId>raft-lock-server</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- Saves starting a JVM that would find no test. -->
       <id>fast</id>

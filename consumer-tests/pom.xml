@@ -11,7 +11,6 @@
   <description>Runs the examples of the manual in projects that have only the published jars and poms.</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <skipTests>false</skipTests>
   </properties>
   <dependencies>
     <dependency>

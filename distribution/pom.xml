@@ -16,7 +16,7 @@
     <deb.maintainer>raft-lock &lt;root@localhost&gt;</deb.maintainer>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
   </properties>
   <dependencies>
     <dependency>

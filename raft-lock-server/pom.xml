@@ -14,7 +14,7 @@
     <public.api>io/raftlock/server/RaftLockServer.java, io/raftlock/server/config/*.java, io/raftlock/server/raft/EntryObserver.java, io/raftlock/server/raft/FatalHandler.java, io/raftlock/server/raft/Node*Exception.java</public.api>
     <!-- Every tier checks this module's minimum coverage. -->
     <jacoco.skip>false</jacoco.skip>
-    <test.forks>3</test.forks>
+    <test.forks>4</test.forks>
   </properties>
   <dependencies>
     <dependency>
@@ -186,7 +186,7 @@
               <includes>
                 <include>META-INF/services/net.jqwik.*</include>
                 <include>io/raftlock/server/Effort*.class</include>
-                <include>io/raftlock/server/mutation/**</include>
+                <include>io/raftlock/server/Stopwatch.class</include>
                 <include>io/raftlock/server/simulation/Scheduler.class</include>
                 <include>io/raftlock/server/simulation/VirtualNode*.class</include>
               </includes>
@@ -218,32 +218,45 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-data</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>post-integration-test</phase>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <executable>${java.home}/bin/java</executable>
+              <classpathScope>test</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>io.raftlock.harness.cluster.ClassData</argument>
+                <argument>${project.build.directory}/class-data/tests.jsa</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
   <profiles>
     <profile>
-      <!-- Measures coverage only where it has a minimum, and writes no report. -->
+      <!-- The quick tests start too few nodes to repay a class-data archive. -->
       <id>fast</id>
-      <properties>
-        <test.forks>4</test.forks>
-      </properties>
       <build>
         <plugins>
           <plugin>
-            <groupId>org.jacoco</groupId>
-            <artifactId>jacoco-maven-plugin</artifactId>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
             <executions>
               <execution>
-                <id>agent</id>
-                <configuration>
-                  <includes>
-                    <include>io.raftlock.server.lock.*</include>
-                    <include>io.raftlock.server.session.*</include>
-                  </includes>
-                </configuration>
-              </execution>
-              <execution>
-                <id>default</id>
+                <id>class-data</id>
                 <phase>none</phase>
               </execution>
             </executions>

@@ -2,8 +2,21 @@
 # shellcheck disable=SC2034,SC2154 # It shares variables with lib.sh and with the scripts.
 # The part of lib.sh that installs tools and builds. Packages come without it.
 
-server_target=$root/raft-lock-server/target
-examples_target=$root/examples/target
+# Prints the folder of a module's newest build: target/quick, where the scripts build, or target, where
+# scripts/test does. They are separate so that Maven never takes an unchecked class for a checked one.
+newest_build() {
+    local folder jar file newest='' chosen=$1/target/quick
+    for folder in "$1/target/quick" "$1/target"; do
+        jar=$(jar_of "$folder" raft-lock) || continue
+        for file in "$jar" "$folder/.built" "$folder"/lib/raft-lock-*.jar; do
+            [[ ! $file -nt $newest ]] || newest=$file chosen=$folder
+        done
+    done
+    printf '%s\n' "$chosen"
+}
+
+server_target=$(newest_build "$root/raft-lock-server")
+# For the benchmarks' results and baselines.
 benchmarks_target=$root/benchmarks/target
 
 # --- Tools ------------------------------------------------------------------------------------------
@@ -72,63 +85,61 @@ maven() {
     MAVEN_OPTS=$options mvn -B -ntp "$@"
 }
 
-# Whether a jar, or a build that did not have to change it, is newer than all its sources.
-is_current() {
-    local mark=$1 stamp=$2
-    shift 2
-    ! $for_help || return 0
-    [[ ! $stamp -nt $mark ]] || mark=$stamp
-    [[ -z $(find "$@" -newer "$mark" -print -quit) ]]
-}
-
-# The sources of a client and of a node.
-client_sources=("$root/pom.xml" "$root/raft-lock-client/pom.xml" "$root/raft-lock-client/src/main")
-node_sources=("${client_sources[@]}"
-    "$root/engine-queues/pom.xml" "$root/engine-queues/src/main"
-    "$root/raft-lock-server/pom.xml" "$root/raft-lock-server/src/main")
-# What the examples, benchmarks and chaos tests share.
-harness_sources=("$root/process-harness/pom.xml" "$root/process-harness/src/main")
-
-is_built() {
-    local jar
-    jar=$(jar_of "$server_target" raft-lock-server) &&
-        is_current "$jar" "$server_target/.built" "${node_sources[@]}" || return 1
-    jar=$(jar_of "$examples_target" raft-lock-examples) &&
-        is_current "$jar" "$server_target/.built" "${client_sources[@]}" \
-            "${harness_sources[@]}" "$root/examples/pom.xml" "$root/examples/src/main"
-}
-
-# Builds modules and their dependencies. The stamp in the target folder has the start time.
+# Usage: build MODULES [MAVEN OPTION]... Builds them and their dependencies, without tests and static checks.
 build() {
-    local target=$1 modules=$2
     require_build_tools
-    say "Building $modules (the first time takes a few minutes: Maven fetches what it needs) ..."
-    mkdir -p "$target"
-    touch "$target/.building"
-    (cd "$root" && maven -q -DskipTests -pl "$modules" -am package) ||
+    say "Building $1 (the first build takes longer: Maven fetches what it needs) ..."
+    (cd "$root" && maven -q -Dquick -Dmaven.test.skip -pl "$1" -am "${@:2}" package) ||
         fail "the build failed: see above"
-    mv "$target/.building" "$target/.built"
 }
 
-# Builds the node and the examples if they are missing or older than their sources.
+# Prints the jar of a module's newest build.
+built_jar() {
+    jar_of "$(newest_build "$root/$1")" raft-lock
+}
+
+# Whether a module's jar, or a build that did not have to change it, is newer than all its sources.
+is_current() {
+    local mark module sources=("$root/pom.xml") modules=("$1" raft-lock-client)
+    mark=$(built_jar "$1") || return 1
+    ! $for_help || return 0
+    [[ ! ${mark%/*}/.built -nt $mark ]] || mark=${mark%/*}/.built
+    [[ $1 == raft-lock-server ]] || modules+=(process-harness)
+    [[ $1 == examples ]] || modules+=(engine-queues raft-lock-server)
+    for module in "${modules[@]}"; do
+        sources+=("$root/$module/pom.xml" "$root/$module/src/main")
+    done
+    [[ -z $(find "${sources[@]}" -newer "$mark" -print -quit) ]]
+}
+
+# Builds the node and the given modules if they are missing or older than their sources. The file .built
+# has the time at which a module's last successful build started.
+build_modules_if_needed() {
+    local module stale=()
+    for module in raft-lock-server "$@"; do
+        is_current "$module" || stale+=("$module")
+    done
+    ((${#stale[@]} > 0)) || return 0
+    for module in "${stale[@]}"; do
+        mkdir -p "$root/$module/target/quick"
+        touch "$root/$module/target/quick/.building"
+    done
+    build "$(IFS=,; say "${stale[*]}")" -Ptest-modules
+    for module in "${stale[@]}"; do
+        mv "$root/$module/target/quick/"{.building,.built}
+    done
+    server_target=$(newest_build "$root/raft-lock-server")
+}
+
 build_if_needed() {
-    is_built || build "$server_target" raft-lock-server,examples
-}
-
-benchmarks_are_built() {
-    local jar
-    jar=$(jar_of "$benchmarks_target" raft-lock-benchmarks) &&
-        is_current "$jar" "$benchmarks_target/.built" "${node_sources[@]}" \
-            "${harness_sources[@]}" "$root/benchmarks/pom.xml" "$root/benchmarks/src/main"
+    build_modules_if_needed
 }
 
 # Builds the node and the benchmarks if needed, and sets benchmarks to their jar.
 require_benchmarks() {
-    build_if_needed
-    benchmarks_are_built || build "$benchmarks_target" benchmarks
+    build_modules_if_needed benchmarks
     require_java
-    benchmarks=$(jar_of "$benchmarks_target" raft-lock-benchmarks) ||
-        fail "the build made no benchmarks"
+    benchmarks=$(built_jar benchmarks) || fail "the build made no benchmarks"
 }
 
 # Builds the node of a commit, once, and sets baseline_node and baseline_client to its jars.
@@ -142,7 +153,11 @@ require_baseline() {
     if [[ ! -f $target/.built ]]; then
         mkdir -p "$tree"
         git -C "$root" archive "$commit" | tar -x -C "$tree"
-        root=$tree build "$target" raft-lock-server
+        rm -rf "$target"
+        root=$tree build raft-lock-server
+        # The launchers of older commits look only in target.
+        [[ ! -d $target/quick ]] || mv "$target"/quick/{*.jar,lib} "$target"
+        touch "$target/.built"
     fi
     baseline_node=$(jar_of "$target" raft-lock-server) || fail "the build of $1 made no node"
     clients=("$target"/lib/raft-lock-client-*.jar)

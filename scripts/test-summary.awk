@@ -25,6 +25,32 @@ function reason(    text) {
     return text == "" ? "no reason given" : text
 }
 
+function print_slowest(count,    rank, name, slowest) {
+    for (rank = 1; rank <= count; rank++) {
+        slowest = ""
+        for (name in seconds) {
+            if (slowest == "" || seconds[name] > seconds[slowest]) {
+                slowest = name
+            }
+        }
+        if (slowest == "") {
+            return
+        }
+        if (rank == 1) {
+            print "Slowest classes:"
+        }
+        printf "%7.1f s  %s\n", seconds[slowest], slowest
+        delete seconds[slowest]
+    }
+}
+
+# A suite's time includes its class's setup. A class that runs in several modules is listed once, with the sum.
+!in_text && /^<testsuite / {
+    suite = attribute("name")
+    sub(/^io\.raftlock\./, "", suite)
+    seconds[suite] += attribute("time")
+}
+
 !in_text && /^  <testcase / {
     tests++
     class = attribute("classname")
@@ -49,6 +75,7 @@ function reason(    text) {
 /\]\]><\// { in_text = 0 }
 
 END {
+    print_slowest(20)
     for (skip in skips) {
         print "Skipped " skips[skip] " in " skip
     }

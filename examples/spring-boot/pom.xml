@@ -16,6 +16,9 @@
     <argLine>-XX:TieredStopAtLevel=1</argLine>
     <java.version>17</java.version>
     <raft-lock.version>0.4.0</raft-lock.version>
+    <!-- A JUnit tag expression that selects the tests to run. -->
+    <test.tags>!long</test.tags>
+    <groups>${test.tags}</groups>
   </properties>
   <dependencies>
     <!-- Only for instances that carry the cluster themselves. -->
@@ -87,6 +90,12 @@
       <properties>
         <skipITs>true</skipITs>
         <surefire.excludes>**/PausedDepositTest.java</surefire.excludes>
+      </properties>
+    </profile>
+    <profile>
+      <id>every-test</id>
+      <properties>
+        <test.tags>any() | none()</test.tags>
       </properties>
     </profile>
   </profiles>

@@ -12,7 +12,6 @@
   <description>Named locks for builds that share a local Maven repository.</description>
   <properties>
     <module.name>io.raftlock.maven.resolver</module.name>
-    <skipTests>false</skipTests>
   </properties>
   <dependencies>
     <dependency>

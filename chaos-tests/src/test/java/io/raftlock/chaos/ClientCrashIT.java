@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.chaos.workload.OneAcquire;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.ClassData;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Programs;
@@ -94,7 +95,7 @@ class ClientCrashIT {
     private static Process start(int port, String lock) throws IOException {
         List<String> arguments = List.of("127.0.0.1:" + port, Long.toString(TTL.toMillis()), lock);
         return new ProcessBuilder(
-                        Programs.java(Programs.SMALL_JVM, OneAcquire.class.getName(), arguments))
+                        ClassData.java(Programs.SMALL_JVM, OneAcquire.class.getName(), arguments))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();

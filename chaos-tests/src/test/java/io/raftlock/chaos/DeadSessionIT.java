@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** No leader lasts for as long as sessions live. */
-@Tag("alone") // Nodes must restart before the clients' leases run out.
+@Tag("alone") // Nodes must restart quickly, or one leader would outlast the dead sessions.
 class DeadSessionIT {
     private static final int DEAD = 50;
     private static final int LIVE = 20;
@@ -44,6 +44,8 @@ class DeadSessionIT {
             int changes = 0;
             do {
                 changes++;
+                // The previous victim must have rejoined, or this kill would take the majority.
+                cluster.start();
                 NodeProcess leader = cluster.awaitLeader(BOUND);
                 leader.kill();
                 leader.start();

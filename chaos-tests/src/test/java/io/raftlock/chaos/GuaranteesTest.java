@@ -35,13 +35,7 @@ class GuaranteesTest {
 
     @Test
     void everyPromiseNamesOneToThreeTests() throws IOException {
-        String page = Files.readString(GUARANTEES);
-        String section =
-                page.substring(
-                        page.indexOf("\n## Promises"), page.indexOf("\n## What is not promised"));
-        List<String> promises =
-                Pattern.compile("\n\n\\*\\*").splitAsStream(section).skip(1).toList();
-        assertThat(promises)
+        assertThat(promises())
                 .hasSizeGreaterThan(40)
                 .allSatisfy(promise -> assertThat(references(promise)).hasSizeBetween(1, 3));
     }
@@ -58,6 +52,35 @@ class GuaranteesTest {
         assertThat(failures)
                 .allMatch(
                         line -> REFERENCE.matcher(line).find() || line.contains("does not apply:"));
+    }
+
+    @Test
+    void everyPromiseAndKnownFailureHasATestThatCiRuns() throws IOException {
+        Map<String, String> sources = testSources();
+        Stream<String> failures =
+                Files.readAllLines(FAILURE_MODES).stream().filter(REFERENCE.asPredicate());
+        assertThat(Stream.concat(promises().stream(), failures))
+                .noneMatch(
+                        text -> references(text).stream().allMatch(test -> isLong(test, sources)));
+    }
+
+    private static boolean isLong(MatchResult test, Map<String, String> sources) {
+        // No blank line separates an annotation from its declaration.
+        return Pattern.compile("\n\n")
+                .splitAsStream(sources.get(test.group(1)))
+                .filter(block -> block.contains("@Tag(\"long\")"))
+                .anyMatch(
+                        block ->
+                                block.contains("class " + test.group(1) + " ")
+                                        || block.contains("void " + test.group(2) + "("));
+    }
+
+    private static List<String> promises() throws IOException {
+        String page = Files.readString(GUARANTEES);
+        String section =
+                page.substring(
+                        page.indexOf("\n## Promises"), page.indexOf("\n## What is not promised"));
+        return Pattern.compile("\n\n\\*\\*").splitAsStream(section).skip(1).toList();
     }
 
     private static List<MatchResult> references(String text) {

@@ -21,27 +21,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** A thousand clients that live, each with a session and a lock, and a cluster that has faults. */
+/** Live clients, each with a session and a lock, and a cluster that has faults. */
 final class LiveSessions implements AutoCloseable {
     static final Duration BOUND = Patience.LONG;
-    private static final int SESSIONS = 1_000;
 
     private final ProcessCluster cluster;
     private final HoldingClients clients;
     private final List<FencingToken> firstTokens;
+    private final int count;
     private final Duration ttl;
     private final long openedNanos;
 
-    LiveSessions(ProcessCluster cluster, Duration ttl) throws Exception {
+    LiveSessions(ProcessCluster cluster, int count, Duration ttl) throws Exception {
         this.cluster = cluster;
+        this.count = count;
         this.ttl = ttl;
         long start = System.nanoTime();
-        clients = HoldingClients.open(cluster.endpoints(), SESSIONS, ttl, BOUND);
+        clients = HoldingClients.open(cluster.endpoints(), count, ttl, BOUND);
         openedNanos = System.nanoTime();
         firstTokens = tokens();
         System.out.printf(
                 "%,d clients with a session and a lock each, after %d ms; %d threads%n",
-                SESSIONS, millisSince(start), Thread.activeCount());
+                count, millisSince(start), Thread.activeCount());
     }
 
     /** What befalls the cluster. */
@@ -85,8 +86,8 @@ final class LiveSessions implements AutoCloseable {
         assertThat(clients.losses()).isEmpty();
         cluster.start();
         NodeStatus all = cluster.awaitAgreement();
-        assertThat(all.sessions()).isEqualTo(SESSIONS);
-        assertThat(all.holds()).isEqualTo(SESSIONS);
+        assertThat(all.sessions()).isEqualTo(count);
+        assertThat(all.holds()).isEqualTo(count);
         for (NodeProcess node : cluster.nodes()) {
             assertThat(node.log()).doesNotContain("ended: SESSION_");
             assertThat(node.meters().map(Meters::sessionsEnded)).isEqualTo(Optional.of(0L));
@@ -103,16 +104,16 @@ final class LiveSessions implements AutoCloseable {
                 RaftLockClient.builder().endpoints(cluster.endpoints()).build()) {
             List<CompletableFuture<Optional<LockGrant>>> tried = new ArrayList<>();
             List<CompletableFuture<LockGrant>> waiting = new ArrayList<>();
-            for (int i = 0; i < SESSIONS; i++) {
+            for (int i = 0; i < count; i++) {
                 tried.add(lock(other, i).tryAcquireAsync(Duration.ZERO));
                 waiting.add(lock(other, i).acquireAsync());
             }
             for (CompletableFuture<Optional<LockGrant>> attempt : tried) {
                 assertThat(attempt.get(BOUND.toSeconds(), TimeUnit.SECONDS)).isEmpty();
             }
-            Await.until("all wait", BOUND, () -> cluster.awaitAgreement().waiters() == SESSIONS);
+            Await.until("all wait", BOUND, () -> cluster.awaitAgreement().waiters() == count);
             assertThat(waiting).noneMatch(CompletableFuture::isDone);
-            for (int i = 0; i < SESSIONS; i++) {
+            for (int i = 0; i < count; i++) {
                 clients.grant(i).releaseAsync().get(BOUND.toSeconds(), TimeUnit.SECONDS);
                 LockGrant next = waiting.get(i).get(BOUND.toSeconds(), TimeUnit.SECONDS);
                 assertThat(next.token()).isGreaterThan(firstTokens.get(i));
@@ -125,7 +126,7 @@ final class LiveSessions implements AutoCloseable {
     }
 
     private List<FencingToken> tokens() {
-        return IntStream.range(0, SESSIONS).mapToObj(i -> clients.grant(i).token()).toList();
+        return IntStream.range(0, count).mapToObj(i -> clients.grant(i).token()).toList();
     }
 
     private static long millisSince(long nanos) {

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 
 /** Sessions whose clients live go on, whatever befalls the leader. */
-@Tag("alone") // Nodes must restart before the clients' leases run out.
 class LiveSessionsIT {
     /**
      * Must outlast a keep-alive period plus the start of three JVMs beside a thousand clients that
@@ -23,11 +22,18 @@ class LiveSessionsIT {
 
     @Test
     void noLiveSessionEndsWhenLeadersDieOrHandOverOrAllRestart() throws Exception {
-        ClusterRun.onThreeNodes("live-sessions", List.of(), LiveSessionsIT::run);
+        ClusterRun.onThreeNodes("live-sessions", List.of(), cluster -> run(cluster, 100));
     }
 
-    private static void run(ProcessCluster cluster) throws Exception {
-        try (LiveSessions sessions = new LiveSessions(cluster, TTL)) {
+    @Test
+    @Tag("long")
+    @Tag("alone") // Nodes must restart before the clients' leases run out.
+    void noneOfAThousandLiveSessionsEnds() throws Exception {
+        ClusterRun.onThreeNodes("many-live-sessions", List.of(), cluster -> run(cluster, 1_000));
+    }
+
+    private static void run(ProcessCluster cluster, int clients) throws Exception {
+        try (LiveSessions sessions = new LiveSessions(cluster, clients, TTL)) {
             sessions.outlive("kill -9 of the leader", () -> killTheLeader(cluster, sessions));
             sessions.outlive("handover by the leader", () -> handOver(cluster, sessions));
             sessions.awaitOlderThanTtl();

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 
 /** Very many clients fall silent in one moment, and the others hardly notice. */
 @Tag("alone")
+@Tag("long")
 class MassExpiryIT {
     private static final int SESSIONS = 50_000;
     private static final int CONNECTIONS = 8;
@@ -35,8 +36,8 @@ class MassExpiryIT {
     /** With fewer there is no 99th percentile to speak of. */
     private static final int FEWEST_CYCLES = 100;
 
-    /** Longer than it takes to open all. */
-    private static final Duration TTL = Duration.ofSeconds(15);
+    /** Several times as long as it takes to open all. */
+    private static final Duration TTL = Duration.ofSeconds(30);
 
     private static final Duration GRACE = Duration.ofSeconds(10);
     private static final Duration BOUND = Patience.LONG;

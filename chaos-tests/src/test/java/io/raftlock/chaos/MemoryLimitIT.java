@@ -13,8 +13,7 @@ import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +25,6 @@ import java.util.stream.IntStream;
 /**
  * A client without a quota fills nodes that have small heaps, and none of them runs out of memory.
  */
-@Tag("alone")
 class MemoryLimitIT {
     /** The margin keeps the entries that are written while a follower installs a snapshot. */
     private static final List<String> SNAPSHOTS_OFTEN =
@@ -45,10 +43,19 @@ class MemoryLimitIT {
     /** More than fit into the heap. */
     private static final int MAX_LOCKS = 500_000;
 
-    @ParameterizedTest
-    @CsvSource({"0, 0", "480, 1000"})
-    void aFullClusterRefusesNewLocksAndSurvivesRestarts(int nameLength, int metadataLength)
-            throws Exception {
+    @Test
+    void aFullClusterRefusesNewLocksAndSurvivesRestarts() throws Exception {
+        fillAndRestart(480, 1_000);
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("alone")
+    void soDoesAClusterThatIsFullOfSmallLocks() throws Exception {
+        fillAndRestart(0, 0);
+    }
+
+    private static void fillAndRestart(int nameLength, int metadataLength) throws Exception {
         AcquireOptions options =
                 AcquireOptions.defaults()
                         .minHold(Duration.ofDays(1))

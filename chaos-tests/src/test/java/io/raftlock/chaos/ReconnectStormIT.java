@@ -24,6 +24,7 @@ import java.util.function.LongSupplier;
  * are starved of CPU for a third of their TTL get TTL checkpoints, which are log entries.
  */
 @Tag("alone")
+@Tag("long")
 class ReconnectStormIT {
     private static final int CLIENTS = 2_000;
     private static final Duration TTL = Duration.ofSeconds(60);

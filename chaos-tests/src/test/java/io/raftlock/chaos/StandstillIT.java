@@ -6,6 +6,7 @@ import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -16,34 +17,42 @@ import java.util.List;
  * had been.
  */
 class StandstillIT {
-    private static final Duration TTL = Duration.ofSeconds(30);
-    private static final Duration STANDSTILL = Duration.ofSeconds(100);
-
     @Test
     void aLeaderThatWakesUpEndsNoSessionThatOthersKeptAlive() throws Exception {
-        ClusterRun.onThreeNodes("standstill", List.of(), StandstillIT::run);
+        ClusterRun.onThreeNodes(
+                "standstill", List.of(), cluster -> run(cluster, 100, Duration.ofSeconds(15)));
     }
 
-    private static void run(ProcessCluster cluster) throws Exception {
-        try (LiveSessions sessions = new LiveSessions(cluster, TTL)) {
+    @Test
+    @Tag("long")
+    void aLeaderThatWakesUpEndsNoneOfAThousandSessions() throws Exception {
+        ClusterRun.onThreeNodes(
+                "long-standstill",
+                List.of(),
+                cluster -> run(cluster, 1_000, Duration.ofSeconds(30)));
+    }
+
+    private static void run(ProcessCluster cluster, int clients, Duration ttl) throws Exception {
+        Duration standstill = ttl.multipliedBy(10).dividedBy(3);
+        try (LiveSessions sessions = new LiveSessions(cluster, clients, ttl)) {
             NodeProcess leader = cluster.awaitLeader(LiveSessions.BOUND);
             sessions.outlive(
-                    "standstill of the leader for " + STANDSTILL.toSeconds() + " s",
-                    () -> standStill(leader, sessions));
+                    "standstill of the leader for " + standstill.toSeconds() + " s",
+                    () -> standStill(leader, sessions, standstill));
             assertThat(leader.log()).contains("leads no more");
             sessions.passAllOn();
         }
     }
 
-    private static void standStill(NodeProcess leader, LiveSessions sessions) {
+    private static void standStill(NodeProcess leader, LiveSessions sessions, Duration standstill) {
         long stopped = System.nanoTime();
         leader.pause();
         Await.until(
                 "all went on, and the standstill is over",
-                STANDSTILL.plus(LiveSessions.BOUND),
+                standstill.plus(LiveSessions.BOUND),
                 () ->
                         sessions.areConfirmedSince(stopped)
-                                && System.nanoTime() - stopped >= STANDSTILL.toNanos());
+                                && System.nanoTime() - stopped >= standstill.toNanos());
         leader.resume();
     }
 }

@@ -11,6 +11,7 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Unchecked;
 import io.raftlock.protocol.Response.NodeStatus;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Very many names, each used once, in a cluster and by a client. */
+@Tag("long")
 class UsedNamesIT {
     private static final List<String> OFTEN = List.of("snapshot:", "  interval: 1s", "  margin: 1");
     private static final int NAMES = 100_000;

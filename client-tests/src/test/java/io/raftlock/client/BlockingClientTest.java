@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.protocol.Request;
+import io.raftlock.server.Stopwatch;
 
 import org.junit.jupiter.api.Test;
 
@@ -26,9 +27,12 @@ class BlockingClientTest extends ThreadedClient {
     void aTimedTryComesBackOnTimeAndLeavesNoWaiter() throws Exception {
         onLoop(() -> server.strangerLocks("k"));
         long start = System.nanoTime();
-        assertThat(lock.tryLock(100, TimeUnit.MILLISECONDS)).isFalse();
+        try (Stopwatch watch = new Stopwatch()) {
+            assertThat(lock.tryLock(100, TimeUnit.MILLISECONDS)).isFalse();
+            assertThat(watch.elapsed()).isLessThan(Duration.ofSeconds(3));
+        }
         assertThat(System.nanoTime() - start)
-                .isBetween(Duration.ofMillis(100).toNanos(), Duration.ofSeconds(3).toNanos());
+                .isGreaterThanOrEqualTo(Duration.ofMillis(100).toNanos());
         awaitOnLoop(() -> server.waiters("k") == 0);
     }
 
@@ -66,9 +70,12 @@ class BlockingClientTest extends ThreadedClient {
     void allNodesDownATimedTryEndsInTimeAndLockHonoursClose() throws Exception {
         onLoop(cluster::killAll);
         long start = System.nanoTime();
-        assertThat(lock.tryLock(500, TimeUnit.MILLISECONDS)).isFalse();
+        try (Stopwatch watch = new Stopwatch()) {
+            assertThat(lock.tryLock(500, TimeUnit.MILLISECONDS)).isFalse();
+            assertThat(watch.elapsed()).isLessThan(Duration.ofSeconds(3));
+        }
         assertThat(System.nanoTime() - start)
-                .isBetween(Duration.ofMillis(500).toNanos(), Duration.ofSeconds(3).toNanos());
+                .isGreaterThanOrEqualTo(Duration.ofMillis(500).toNanos());
         FutureTask<Boolean> waiting =
                 inThread(
                         () -> {
@@ -92,10 +99,11 @@ class BlockingClientTest extends ThreadedClient {
         CompletableFuture<LockGrant> async = lock.acquireAsync();
         FutureTask<Boolean> waiting = inThread(() -> lock.tryLock(1, TimeUnit.DAYS));
         awaitOnLoop(() -> server.waiters("k") == 2);
-        long start = System.nanoTime();
-        client.close();
-        client.close();
-        assertThat(System.nanoTime() - start).isLessThan(Duration.ofSeconds(1).toNanos());
+        try (Stopwatch watch = new Stopwatch()) {
+            client.close();
+            client.close();
+            assertThat(watch.elapsed()).isLessThan(Duration.ofSeconds(1));
+        }
         assertThat(server.isHeld("k")).isFalse();
         assertThat(failureOf(waiting)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(async::get).hasCauseInstanceOf(IllegalStateException.class);
@@ -133,11 +141,12 @@ class BlockingClientTest extends ThreadedClient {
                         });
         awaitOnLoop(isAsked::get);
         onLoop(cluster::killAll);
-        long start = System.nanoTime();
-        Thread.currentThread().interrupt();
-        client.close();
-        assertThat(Thread.interrupted()).isTrue();
-        assertThat(System.nanoTime() - start).isLessThan(Duration.ofSeconds(4).toNanos());
+        try (Stopwatch watch = new Stopwatch()) {
+            Thread.currentThread().interrupt();
+            client.close();
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(watch.elapsed()).isLessThan(Duration.ofSeconds(4));
+        }
         assertThat(release.get()).isInstanceOf(OutcomeUnknownException.class);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.protocol.Request;
+import io.raftlock.server.Stopwatch;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -148,16 +149,15 @@ class UsersCodeTest extends ThreadedClient {
                         .endpoints(cluster.endpoints())
                         .build(TestPlatform.of(new Unending(loop), cluster, 2));
         blockCallbackThreads();
-        long slowest = 0;
         for (int at = 0; at < 200; at++) {
-            long start = System.nanoTime();
-            other.lock("quick").acquireAsync().get().releaseAsync().get();
-            lock.lock();
-            lock.unlock();
-            slowest = Math.max(slowest, System.nanoTime() - start);
+            try (Stopwatch watch = new Stopwatch()) {
+                other.lock("quick").acquireAsync().get().releaseAsync().get();
+                lock.lock();
+                lock.unlock();
+                assertThat(watch.elapsed()).isLessThan(Duration.ofSeconds(2));
+            }
         }
         assertThat(unblock.getCount()).as("they block still").isEqualTo(1);
-        assertThat(Duration.ofNanos(slowest)).isLessThan(Duration.ofSeconds(2));
         other.close();
     }
 

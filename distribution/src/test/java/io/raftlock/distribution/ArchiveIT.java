@@ -2,11 +2,14 @@ package io.raftlock.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.cluster.Distribution;
+
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.jar.JarFile;
 
@@ -29,6 +32,21 @@ class ArchiveIT {
                                     .getValue("Class-Path")
                                     .split(" "));
         }
+    }
+
+    @Test
+    void theJarsAreIdenticalToTheBuiltOnes() {
+        Path built = Distribution.find().jar().getParent();
+        assertThat(archive.run("ls *.jar lib/*.jar").lines())
+                .isNotEmpty()
+                .allSatisfy(
+                        jar ->
+                                assertThat(
+                                                Files.mismatch(
+                                                        archive.folder().resolve(jar),
+                                                        built.resolve(jar)))
+                                        .as(jar)
+                                        .isEqualTo(-1));
     }
 
     @Test

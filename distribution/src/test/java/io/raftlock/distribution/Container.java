@@ -107,8 +107,7 @@ record Container(Kubelet kubelet, JsonNode pod, Image image) {
         variables.put("RAFT_LOCK_CACHE_DIR", "none");
         variables.merge(
                 "RAFT_LOCK_JAVA_OPTS",
-                "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=%s -Djava.io.tmpdir=%s"
-                        .formatted(kubelet.hosts(), image.rooted("/tmp")),
+                kubelet.javaOptions() + " -Djava.io.tmpdir=" + image.rooted("/tmp"),
                 (own, added) -> own + " " + added);
         return Optional.of(variables);
     }

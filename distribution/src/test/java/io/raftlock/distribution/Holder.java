@@ -46,7 +46,7 @@ final class Holder implements AutoCloseable {
                         Files.createTempFile(folder, "holder", ".log"));
         process.environment().put("JAVA_HOME", Unpacked.JAVA_HOME);
         process.environment().put("RAFT_LOCK_CACHE_DIR", "none");
-        process.environment().put("RAFT_LOCK_JAVA_OPTS", "-Djdk.net.hosts.file=" + kubelet.hosts());
+        process.environment().put("RAFT_LOCK_JAVA_OPTS", kubelet.javaOptions());
         process.start();
     }
 

@@ -51,6 +51,11 @@ final class Kubelet implements AutoCloseable {
         return folder.resolve("hosts");
     }
 
+    /** Returns the JVM options of the pods and their clients. */
+    String javaOptions() {
+        return archive.javaOptions() + " -Djdk.net.hosts.file=" + hosts();
+    }
+
     /** Returns the script that runs its arguments in the pod. It exists while the pod runs. */
     Path execScript(String pod) {
         return folder.resolve("exec").resolve(pod);

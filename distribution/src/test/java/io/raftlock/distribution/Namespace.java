@@ -23,7 +23,7 @@ final class Namespace implements AutoCloseable {
 
     Namespace(ControlPlane api, String name, Path folder) throws IOException {
         this.folder = folder;
-        archive = Unpacked.in(Files.createDirectory(folder.resolve("archive")));
+        archive = Unpacked.withLinkedJars(Files.createDirectory(folder.resolve("archive")));
         kubeconfig = api.createNamespace(name);
         functions = Section.of("kubernetes.md", "Procedures").script();
         kubelet = new Kubelet(api, name, archive, folder);

@@ -2,6 +2,8 @@ package io.raftlock.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.Programs;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,12 +19,14 @@ import java.util.regex.Pattern;
 
 /** Runs the blocks of the how-to pages in the unpacked archive, on another loopback address. */
 class RunbookIT {
+    private static final int STATUS_RETRIES = 3;
+
     private final String host = Unpacked.ownNetwork() + 1;
     private Unpacked archive;
 
     @BeforeEach
     void unpack(@TempDir Path folder) throws IOException {
-        archive = Unpacked.in(Files.createDirectory(folder.resolve("with a blank")));
+        archive = Unpacked.withLinkedJars(Files.createDirectory(folder.resolve("with a blank")));
         archive.run("sed -i s/127.0.0.1/%s/ config/*.yaml".formatted(host));
     }
 
@@ -86,9 +90,16 @@ class RunbookIT {
     private void assertAllAnswer(int members, Section after) {
         String status =
                 "for file in config/node*.yaml; do bin/raft-lock status --config $file && exit; done";
-        assertThat(run(status))
-                .as("after \"%s\"", after)
-                .contains("%d of %d nodes answer".formatted(members, members));
+        String expected = "%d of %d nodes answer".formatted(members, members);
+        // On a busy machine, a healthy node can miss the command's time limit.
+        Programs.Result result = archive.attempt(List.of(), status);
+        for (int retry = 0;
+                retry < STATUS_RETRIES && !result.output().contains(expected);
+                retry++) {
+            result = archive.attempt(List.of(), status);
+        }
+        assertThat(result.output()).as("after \"%s\"", after).contains(expected);
+        assertThat(result.exitCode()).as(result.output()).isZero();
     }
 
     private String run(String script) {

@@ -3,8 +3,11 @@ package io.raftlock.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftlock.harness.cluster.ClassData;
+import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.host.Programs;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +24,27 @@ record Unpacked(Path folder) {
         Unpacked archive = new Unpacked(folder);
         archive.run("tar --strip-components=1 -xf '%s'".formatted(built("raft-lock-%s.tar.gz")));
         return archive;
+    }
+
+    /**
+     * Unpacks the archive with links to the built jars in place of its own, because the tests'
+     * {@link ClassData} fits only those. {@link ArchiveIT} checks that they are identical.
+     */
+    static Unpacked withLinkedJars(Path folder) {
+        Unpacked archive = in(folder);
+        archive.run(
+                "for jar in *.jar lib/*.jar; do ln -sf '%s'/$jar $jar; done"
+                        .formatted(Distribution.find().jar().getParent()));
+        return archive;
+    }
+
+    /** Returns the JVM options for nodes and commands. The launcher splits them at blanks. */
+    String javaOptions() {
+        List<String> options = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1"));
+        if (Files.isSymbolicLink(folder.resolve(Distribution.find().jar().getFileName()))) {
+            ClassData.flags().stream().filter(flag -> !flag.contains(" ")).forEach(options::add);
+        }
+        return String.join(" ", options);
     }
 
     /** Returns a file of the build, whose name has %s for the version. */
@@ -65,7 +89,7 @@ record Unpacked(Path folder) {
                         "PATH",
                         JAVA_HOME + "/bin:" + System.getenv("PATH"),
                         "RAFT_LOCK_JAVA_OPTS",
-                        "-XX:TieredStopAtLevel=1",
+                        javaOptions(),
                         "RAFT_LOCK_CACHE_DIR",
                         "none",
                         "no_proxy",

@@ -10,6 +10,7 @@ import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.RedisConfig;
 import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.metrics.ActivityRecorder;
 import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.metrics.ServerMetrics;
@@ -305,6 +306,11 @@ public final class RaftLockServer implements AutoCloseable {
     /** Returns whether the node is the leader or follows one, with a human-readable description. */
     public AdminPages.Health health() {
         return pages.health();
+    }
+
+    /** Returns the log format that this node has applied. */
+    int logFormat() {
+        return group.read(LockStateMachine::format);
     }
 
     /**

@@ -32,7 +32,7 @@ class HistoryCommandTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = LocalCluster.in(folder).start().inNewestFormat();
+        cluster = LocalCluster.in(folder).start();
     }
 
     @AfterAll

@@ -29,7 +29,8 @@ class OperatorMistakesTest {
     /** A sequence mostly waits, for elections and grace periods. */
     private static final int AT_ONCE = Integer.getInteger("mistakes.parallel", 6);
 
-    private static final int SEQUENCES = Integer.getInteger("mistakes.sequences", Effort.scale(6));
+    private static final int SEQUENCES =
+            Integer.getInteger("mistakes.sequences", Math.max(2, Effort.scale(6)));
     private static final long FIRST_SEED = Long.getLong("mistakes.seed", 1);
 
     private final Map<String, Integer> counts = new ConcurrentSkipListMap<>();

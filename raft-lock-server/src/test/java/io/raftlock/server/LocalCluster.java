@@ -12,6 +12,7 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.format.Formats;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,7 +94,7 @@ public final class LocalCluster implements AutoCloseable {
             return this;
         }
 
-        /** Starts the nodes, and waits until all know their leader. */
+        /** Starts the nodes, and waits until all know their leader and the log format has risen. */
         public LocalCluster start() throws IOException {
             List<NodeYaml.Member> members =
                     IntStream.range(0, size).mapToObj(this::member).toList();
@@ -112,6 +113,7 @@ public final class LocalCluster implements AutoCloseable {
             }
             LocalCluster cluster = new LocalCluster(files, redisPorts);
             cluster.heal();
+            Await.until("the log has the newest format", Patience.LONG, cluster::hasNewestFormat);
             return cluster;
         }
 
@@ -240,19 +242,8 @@ public final class LocalCluster implements AutoCloseable {
         return NodeConnection.open(clientAddress(leader()), Patience.LONG);
     }
 
-    /** Waits until a new cluster has raised its log format, which takes a moment. */
-    public LocalCluster inNewestFormat() {
-        Await.until("the log has the newest format", Patience.LONG, this::hasNewestFormat);
-        return this;
-    }
-
     private boolean hasNewestFormat() {
-        try (NodeConnection leader = connectToLeader()) {
-            return leader.call(new Request.DescribeNode()) instanceof Response.NodeInfo node
-                    && node.format() == node.newestFormat();
-        } catch (IOException notYet) {
-            return false;
-        }
+        return running.values().stream().allMatch(node -> node.logFormat() == Formats.NEWEST);
     }
 
     public void change(UserChange change) throws IOException {

@@ -176,7 +176,11 @@ public final class Recipes {
 
     /** Leaves out the options that the launcher of an older commit does not set. */
     private static List<String> launcherOptions(Distribution build) {
-        Path launcher = build.jar().resolveSibling("../../scripts/raft-lock");
+        boolean isQuick = build.jar().resolveSibling("").endsWith("quick");
+        Path launcher =
+                build.jar()
+                        .resolveSibling(isQuick ? "../../.." : "../..")
+                        .resolve("scripts/raft-lock");
         try {
             return NODE_OPTIONS.stream().filter(Files.readString(launcher)::contains).toList();
         } catch (IOException e) {

@@ -1,6 +1,6 @@
 package io.raftlock.chaos.net;
 
-import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.cluster.ClassData;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ public record Host(String name, String address, Path hostsFile, List<String> pre
         List<String> flags = new ArrayList<>(jvmFlags);
         flags.add(hostsFlag());
         List<String> command = new ArrayList<>(prefix);
-        command.addAll(Programs.java(flags, mainClass.getName(), arguments));
+        command.addAll(ClassData.java(flags, mainClass.getName(), arguments));
         return command;
     }
 

@@ -1,6 +1,7 @@
 package io.raftlock.chaos.node;
 
 import io.raftlock.chaos.net.Host;
+import io.raftlock.harness.cluster.ClassData;
 import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.host.Programs;
 
@@ -34,7 +35,7 @@ public record NodeProgram(
 
     /** Returns the built distribution, with the observer that writes its journal. */
     public static NodeProgram built() {
-        return new NodeProgram(JVM_FLAGS, List.of(harness(), Distribution.find().jar()), Map.of());
+        return new NodeProgram(JVM_FLAGS, List.of(Distribution.find().jar(), harness()), Map.of());
     }
 
     /** Returns this program with the classes in a folder instead of the original ones. */
@@ -56,6 +57,7 @@ public record NodeProgram(
         List<String> command = new ArrayList<>(host.prefix());
         command.add(Programs.ofJdk("java"));
         command.add(host.hostsFlag());
+        command.addAll(ClassData.flags());
         command.addAll(jvmFlags);
         command.add("-cp");
         command.add(classPath.stream().map(Path::toString).collect(Collectors.joining(":")));

@@ -1,7 +1,7 @@
 package io.raftlock.chaos.run;
 
-import io.raftlock.server.mutation.Mutation;
-import io.raftlock.server.mutation.SourceChange;
+import io.raftlock.harness.mutation.Mutation;
+import io.raftlock.harness.mutation.SourceChange;
 
 import java.io.IOException;
 import java.nio.file.Files;

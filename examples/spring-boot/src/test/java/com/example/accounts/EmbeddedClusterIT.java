@@ -9,6 +9,7 @@ import io.raftlock.client.RaftLockClient;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +98,7 @@ class EmbeddedClusterIT {
     }
 
     @Test
+    @Tag("long")
     void anInstanceWhoseDiskIsFullGoesOnWithoutItsNode() throws Exception {
         Path small = Files.createDirectory(directory(1));
         assumeTrue(

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.jar.JarFile;
@@ -47,7 +48,8 @@ public record Distribution(Path jar) {
         }
         try (Stream<Path> files = Files.list(folder())) {
             return files.filter(file -> JAR.matcher(file.getFileName().toString()).matches())
-                    .findFirst()
+                    // A build leaves the jars of earlier versions behind.
+                    .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
                     .map(Distribution::new);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -73,6 +75,7 @@ public record Distribution(Path jar) {
     public List<String> command(List<String> endpoints, String... arguments) {
         List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
         command.addAll(Programs.SMALL_JVM);
+        command.addAll(ClassData.flags());
         command.addAll(List.of("-jar", jar.toString()));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--endpoints", String.join(",", endpoints)));
@@ -82,6 +85,7 @@ public record Distribution(Path jar) {
     /** Returns the command that runs a node with this configuration. */
     public List<String> server(List<String> jvmFlags, Path configFile) {
         List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
+        command.addAll(ClassData.flags());
         command.addAll(jvmFlags);
         command.addAll(
                 List.of("-jar", jar.toString(), "server", "--config", configFile.toString()));

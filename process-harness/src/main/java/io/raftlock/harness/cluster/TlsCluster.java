@@ -61,6 +61,7 @@ public final class TlsCluster implements AutoCloseable {
     private static String run(Stream<String> words) {
         List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
         command.addAll(NodeProcess.JVM_FLAGS);
+        command.addAll(ClassData.flags());
         command.addAll(List.of("-jar", Distribution.find().jar().toString()));
         words.forEach(command::add);
         return Programs.check(BOUND, command, "");

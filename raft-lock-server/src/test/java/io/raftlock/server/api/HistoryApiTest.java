@@ -30,7 +30,7 @@ class HistoryApiTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = LocalCluster.in(folder).start().inNewestFormat();
+        cluster = LocalCluster.in(folder).start();
         cluster.change(new UserChange.Add("admin", Login.hash(SECRET)));
     }
 

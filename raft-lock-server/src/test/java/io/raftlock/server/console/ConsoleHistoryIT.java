@@ -54,7 +54,7 @@ class ConsoleHistoryIT {
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
         browser = new Browser(folder);
-        cluster = LocalCluster.in(folder).start().inNewestFormat();
+        cluster = LocalCluster.in(folder).start();
     }
 
     @BeforeEach

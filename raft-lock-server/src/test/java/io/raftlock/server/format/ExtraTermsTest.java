@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.raftlock.harness.mutation.SourceChange;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ExtraTerm;
 import io.raftlock.protocol.ExtraTerms;
@@ -19,7 +20,6 @@ import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
-import io.raftlock.server.mutation.SourceChange;
 import io.raftlock.server.steps.CountingLoader;
 
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.server.mutation.CostBug;
 import io.raftlock.server.steps.CountingLoader;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -14,12 +15,14 @@ import java.util.List;
 /** Bugs that change no decision and only cost time or memory, which the checks of costs find. */
 class PlantedCostBugsTest {
     @Test
+    @Tag("long")
     void anUpgradeThatCopiesAllHoldsIsFound() throws Exception {
         CountingLoader server = with(CostBug.AN_UPGRADE_COPIES_ALL_HOLDS);
         assertFound(excessWork(server, Crowd.READERS), "upgrade");
     }
 
     @Test
+    @Tag("long")
     void anExpiryThatScansAllHoldsIsFound() throws Exception {
         CountingLoader server = with(CostBug.AN_EXPIRY_SCANS_ALL_HOLDS);
         assertFound(excessWork(server, Crowd.READERS), "expire one");
@@ -32,12 +35,14 @@ class PlantedCostBugsTest {
     }
 
     @Test
+    @Tag("long")
     void aReadThatWalksAllDeadlinesIsFound() throws Exception {
         CountingLoader server = with(CostBug.A_READ_WALKS_ALL_DEADLINES);
         assertFound(excessWork(server, Crowd.HELD_MUTEXES), "overdueHolds");
     }
 
     @Test
+    @Tag("long")
     void aSearchWithoutABoundIsFound() throws Exception {
         CountingLoader server = with(CostBug.A_SEARCH_HAS_NO_BOUND);
         assertFound(excessWork(server, Crowd.SEARCHES_THROUGH_CROWDS), "wait for a chain");
@@ -52,6 +57,7 @@ class PlantedCostBugsTest {
     }
 
     @Test
+    @Tag("long")
     void aSetThatIsLoadedForEachOfItsLocksIsFound() throws Exception {
         CountingLoader server = with(CostBug.A_SET_IS_LOADED_FOR_EACH_LOCK);
         assertFound(
@@ -60,12 +66,14 @@ class PlantedCostBugsTest {
     }
 
     @Test
+    @Tag("long")
     void heapThatGrowsFasterThanTheClaimsIsFound() throws Exception {
         CountingLoader server = with(CostBug.HEAP_GROWS_FASTER_THAN_CLAIMS);
         assertFound(server.findings(SnapshotSizeTest.class, "excessOfMany", "WAITERS"), "heap");
     }
 
     @Test
+    @Tag("long")
     void aCopyOfANameThatTheFootprintLeavesOutIsFound() throws Exception {
         CountingLoader server = with(CostBug.THE_FOOTPRINT_OMITS_A_COPIED_NAME);
         assertFound(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.server.format.SnapshotCodec;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.ByteArrayOutputStream;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Millions of names, each used once. */
+@Tag("long")
 class UsedNamesTest {
     private static final int NAMES = 5_000_000;
     private static final int NAMES_PER_ENTRY = 500;

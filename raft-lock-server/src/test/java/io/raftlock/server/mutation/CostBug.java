@@ -1,5 +1,7 @@
 package io.raftlock.server.mutation;
 
+import io.raftlock.harness.mutation.SourceChange;
+
 /** Planted bugs that change no decision, and only cost time or memory. */
 public enum CostBug {
     AN_UPGRADE_COPIES_ALL_HOLDS(

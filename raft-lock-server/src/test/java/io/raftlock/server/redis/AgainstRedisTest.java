@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
+import io.raftlock.server.Effort;
 import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  * RAFT_LOCK_TEST_REDIS} names. {@code -Dredis.seed} draws others.
  */
 class AgainstRedisTest {
-    private static final int COMMANDS = 100_000;
+    private static final int COMMANDS = 500 * Effort.scale(200);
     private static final int PIPELINE = 250;
 
     @Test

@@ -41,8 +41,7 @@ class LockLibrariesTest {
                         .nodes(3)
                         .withRedisPort()
                         .settings("redis: {databases: 16}")
-                        .start()
-                        .inNewestFormat();
+                        .start();
         java = cluster.client("java");
     }
 

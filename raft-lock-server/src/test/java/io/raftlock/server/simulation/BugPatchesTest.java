@@ -2,9 +2,9 @@ package io.raftlock.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.raftlock.harness.mutation.Mutation;
+import io.raftlock.harness.mutation.SourceChange;
 import io.raftlock.server.mutation.CostBug;
-import io.raftlock.server.mutation.Mutation;
-import io.raftlock.server.mutation.SourceChange;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

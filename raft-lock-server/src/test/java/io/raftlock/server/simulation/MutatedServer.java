@@ -1,7 +1,7 @@
 package io.raftlock.server.simulation;
 
+import io.raftlock.harness.mutation.SourceChange;
 import io.raftlock.server.mutation.ReloadingLoader;
-import io.raftlock.server.mutation.SourceChange;
 
 import java.io.IOException;
 import java.lang.reflect.Constructor;

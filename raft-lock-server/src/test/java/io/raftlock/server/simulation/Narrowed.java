@@ -14,7 +14,7 @@ import static io.raftlock.server.simulation.Fault.Kind.SNAPSHOT;
 import static io.raftlock.server.simulation.Fault.Kind.STALL;
 import static io.raftlock.server.simulation.Fault.Kind.WITHDRAW;
 
-import io.raftlock.server.mutation.Mutation;
+import io.raftlock.harness.mutation.Mutation;
 import io.raftlock.server.simulation.Schedule.Workload;
 
 import java.util.ArrayList;

@@ -2,19 +2,50 @@ package io.raftlock.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.server.mutation.Mutation;
+import io.raftlock.harness.mutation.Mutation;
+import io.raftlock.server.Effort;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 
 /** A simulation that finds no bug proves nothing until it has found some. */
 class PlantedBugsTest {
     private static final int SCHEDULES = 10_000;
 
+    /**
+     * The bugs that CI searches for: retries, sessions, snapshots, restores, exclusion, leases and
+     * tokens.
+     */
+    static Set<Mutation> sample() {
+        return EnumSet.of(
+                Mutation.REQUESTS_ARE_NOT_REMEMBERED,
+                Mutation.KEEP_ALIVES_ARE_CONFIRMED_WITHOUT_A_MAJORITY,
+                Mutation.A_SNAPSHOT_FORGETS_WHO_WAITS,
+                Mutation.A_RESTORED_CLUSTER_SERVES_AT_ONCE,
+                Mutation.A_SEMAPHORE_GRANTS_A_PERMIT_TOO_MANY,
+                Mutation.A_LEASE_IS_COUNTED_FROM_THE_ANSWER,
+                Mutation.A_SPARE_TOKEN_IS_USED_TWICE);
+    }
+
+    static Set<Mutation> others() {
+        return EnumSet.complementOf(EnumSet.copyOf(sample()));
+    }
+
     @ParameterizedTest
-    @EnumSource(Mutation.class)
+    @MethodSource("others")
+    @Tag("long")
+    void everyOtherBugIsFound(Mutation bug) throws Exception {
+        aPlantedBugIsFound(bug);
+    }
+
+    @ParameterizedTest
+    @MethodSource("sample")
     void aPlantedBugIsFound(Mutation mutation) throws Exception {
         MutatedServer server = MutatedServer.with(mutation.changes());
         Narrowed schedules = Narrowed.bestFor(mutation);
@@ -34,7 +65,7 @@ class PlantedBugsTest {
     @ParameterizedTest
     @EnumSource(Narrowed.class)
     void withoutABugNothingIsFound(Narrowed schedules) {
-        for (int seed = 1; seed <= 15; seed++) {
+        for (int seed = 1; seed <= Effort.scale(15); seed++) {
             assertThat(Simulation.run(schedules.schedule(seed)).grants()).isNotNegative();
         }
     }

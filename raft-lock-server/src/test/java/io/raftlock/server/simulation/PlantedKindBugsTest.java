@@ -2,16 +2,19 @@ package io.raftlock.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.mutation.SourceChange;
 import io.raftlock.server.lock.AccessPropertyTest;
 import io.raftlock.server.lock.LockSetPropertyTest;
 import io.raftlock.server.lock.ReservationPropertyTest;
-import io.raftlock.server.mutation.SourceChange;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Bugs of sets, reservations and users, which the property tests of these have to find. */
 class PlantedKindBugsTest {
@@ -54,8 +57,27 @@ class PlantedKindBugsTest {
         }
     }
 
+    /** The bugs that CI searches for: one for each property test. */
+    static Set<Bug> sample() {
+        return EnumSet.of(
+                Bug.A_SET_IS_OVERTAKEN_ON_ITS_FREE_LOCKS,
+                Bug.A_SHORTEST_HOLD_ENDS_WITH_THE_RELEASE,
+                Bug.A_RIGHT_FOR_SOME_LOCKS_IS_ONE_FOR_ALL);
+    }
+
+    static Set<Bug> others() {
+        return EnumSet.complementOf(EnumSet.copyOf(sample()));
+    }
+
     @ParameterizedTest
-    @EnumSource(Bug.class)
+    @MethodSource("others")
+    @Tag("long")
+    void everyOtherBugIsFound(Bug bug) throws Exception {
+        aPlantedBugIsFound(bug);
+    }
+
+    @ParameterizedTest
+    @MethodSource("sample")
     void aPlantedBugIsFound(Bug bug) throws Exception {
         MutatedServer server = MutatedServer.with(List.of(bug.change));
         Optional<String> found = Optional.empty();

@@ -2,13 +2,16 @@ package io.raftlock.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.server.mutation.SourceChange;
+import io.raftlock.harness.mutation.SourceChange;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Bugs that the checks of snapshot equivalence and of progress have to find. */
 class PlantedRuleBugsTest {
@@ -75,8 +78,25 @@ class PlantedRuleBugsTest {
         }
     }
 
+    /** The bugs that CI searches for: one of snapshots and one of progress. */
+    static Set<Bug> sample() {
+        return EnumSet.of(
+                Bug.A_SNAPSHOT_FORGETS_DEFERRED_GRANTS, Bug.DEFERRED_GRANTS_ARE_FORGOTTEN);
+    }
+
+    static Set<Bug> others() {
+        return EnumSet.complementOf(EnumSet.copyOf(sample()));
+    }
+
     @ParameterizedTest
-    @EnumSource(Bug.class)
+    @MethodSource("others")
+    @Tag("long")
+    void everyOtherBugIsFound(Bug bug) throws Exception {
+        aPlantedBugIsFound(bug);
+    }
+
+    @ParameterizedTest
+    @MethodSource("sample")
     void aPlantedBugIsFound(Bug bug) throws Exception {
         MutatedServer server = MutatedServer.with(List.of(bug.change()));
         List<String> found = new ArrayList<>();

@@ -2,13 +2,16 @@ package io.raftlock.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.server.mutation.SourceChange;
+import io.raftlock.harness.mutation.SourceChange;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Faults that leave a free lock idle or a holder unaware, which the loads have to find. */
 class PlantedStallsTest {
@@ -102,8 +105,25 @@ class PlantedStallsTest {
         }
     }
 
+    /** The bugs that CI searches for: one in the server and one in the client. */
+    static Set<Bug> sample() {
+        return EnumSet.of(
+                Bug.GRANTS_GO_TO_THE_NODE_THAT_ATTACHED_LAST, Bug.A_CLIENT_ASKS_FOR_ONE_PAGE);
+    }
+
+    static Set<Bug> others() {
+        return EnumSet.complementOf(EnumSet.copyOf(sample()));
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("others")
+    @Tag("long")
+    void everyOtherBugIsFound(Bug bug) throws Exception {
+        aPlantedStallIsFound(bug);
+    }
+
+    @ParameterizedTest
+    @MethodSource("sample")
     void aPlantedStallIsFound(Bug bug) throws Exception {
         MutatedServer server = MutatedServer.with(List.of(bug.change()));
         List<String> found = new ArrayList<>();

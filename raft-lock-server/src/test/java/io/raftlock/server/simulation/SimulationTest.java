@@ -47,7 +47,7 @@ class SimulationTest {
             runLoad(only);
             return;
         }
-        long schedules = Long.getLong("simulation.schedules", Effort.scale(500));
+        long schedules = Long.getLong("simulation.schedules", Effort.scaleExceptInCi(500));
         long first = Long.getLong("simulation.first", 1);
         long startNanos = System.nanoTime();
         for (long done = 1; done <= schedules && failures.size() < MAX_FAILURES; done++) {

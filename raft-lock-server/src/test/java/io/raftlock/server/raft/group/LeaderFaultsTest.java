@@ -6,6 +6,7 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.Patience;
+import io.raftlock.server.Stopwatch;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.log.Verdict;
@@ -70,11 +71,11 @@ class LeaderFaultsTest {
                 }
             }
             RaftGroup alone = group.nodes.get(leader);
-            long start = System.nanoTime();
-            assertThat(alone.transferLeadership(Polling.deadlineIn(Duration.ofSeconds(1))))
-                    .isFalse();
-            assertThat(Duration.ofNanos(System.nanoTime() - start))
-                    .isLessThan(Duration.ofSeconds(3));
+            try (Stopwatch watch = new Stopwatch()) {
+                assertThat(alone.transferLeadership(Polling.deadlineIn(Duration.ofSeconds(1))))
+                        .isFalse();
+                assertThat(watch.elapsed()).isLessThan(Duration.ofSeconds(3));
+            }
         }
     }
 

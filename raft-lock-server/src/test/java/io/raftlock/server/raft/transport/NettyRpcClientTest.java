@@ -20,6 +20,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
 import io.raftlock.server.Patience;
+import io.raftlock.server.Stopwatch;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -481,15 +482,13 @@ class NettyRpcClientTest {
             full.bind(new InetSocketAddress("127.0.0.1", 0), 1);
             fillBacklog(full);
             Endpoint peer = new Endpoint("127.0.0.1", full.getLocalPort());
-            long start = System.nanoTime();
-
-            assertThatThrownBy(() -> client.invokeSync(peer, PING, 300))
-                    .isInstanceOf(RemotingException.class);
-            assertThat(get(call(peer, APPEND, 60_000)).failure)
-                    .isInstanceOf(ConnectionFailureException.class);
-
-            assertThat(Duration.ofNanos(System.nanoTime() - start))
-                    .isLessThan(Duration.ofSeconds(2));
+            try (Stopwatch watch = new Stopwatch()) {
+                assertThatThrownBy(() -> client.invokeSync(peer, PING, 300))
+                        .isInstanceOf(RemotingException.class);
+                assertThat(get(call(peer, APPEND, 60_000)).failure)
+                        .isInstanceOf(ConnectionFailureException.class);
+                assertThat(watch.elapsed()).isLessThan(Duration.ofSeconds(2));
+            }
         }
     }
 

@@ -1,4 +1,4 @@
-package io.raftlock.server.mutation;
+package io.raftlock.harness.mutation;
 
 import java.util.List;
 
@@ -228,6 +228,7 @@ public enum Mutation {
                     "return lender.isLeaseLive(now) ?",
                     "return cached != null || lender.isLeaseLive(now) ?"));
 
+    @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable list of immutable records.
     private final List<SourceChange> changes;
 
     /** See {@link SourceChange}. */

@@ -1,4 +1,4 @@
-package io.raftlock.server.mutation;
+package io.raftlock.harness.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;

@@ -1,4 +1,4 @@
-package io.raftlock.server.mutation;
+package io.raftlock.harness.mutation;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
