@@ -100,13 +100,13 @@ built_jar() {
 
 # Whether a module's jar, or a build that did not have to change it, is newer than all its sources.
 is_current() {
-    local mark module sources=("$root/pom.xml") modules=("$1" raft-lock-client)
+    local mark module sources=("$root/pom.xml") inputs=("$1" raft-lock-client)
     mark=$(built_jar "$1") || return 1
     ! $for_help || return 0
     [[ ! ${mark%/*}/.built -nt $mark ]] || mark=${mark%/*}/.built
-    [[ $1 == raft-lock-server ]] || modules+=(process-harness)
-    [[ $1 == examples ]] || modules+=(engine-queues raft-lock-server)
-    for module in "${modules[@]}"; do
+    [[ $1 == raft-lock-server ]] || inputs+=(process-harness)
+    [[ $1 == examples ]] || inputs+=(engine-queues raft-lock-server)
+    for module in "${inputs[@]}"; do
         sources+=("$root/$module/pom.xml" "$root/$module/src/main")
     done
     [[ -z $(find "${sources[@]}" -newer "$mark" -print -quit) ]]

@@ -79,6 +79,7 @@ if [[ -f $scripts/lib-build.sh ]]; then
     . "$scripts/lib-build.sh"
 else
     # In a package, where the jar is beside the folder of the scripts.
+    # shellcheck disable=SC2034 # The scripts use it.
     server_target=$root
     build_if_needed() { :; }
 fi
