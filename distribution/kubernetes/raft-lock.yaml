@@ -90,7 +90,7 @@ metadata:
     app.kubernetes.io/instance: raft-lock
     app.kubernetes.io/version: "0.4.0"
   annotations:
-    checksum/pod: "0c5a3805cb5fb428343f2fee8092980a40e3e4f16d2f265b57b7c3cdc7a18a9d"
+    checksum/pod: "044f0601095d4dc6abf78a6a5af09947588ccd07137d0bf6115c7e1787f5aca7"
 spec:
   serviceName: raft-lock
   replicas: 3
