@@ -5,21 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.protocol.SessionSecret;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * Clients can choose keys with equal hash codes. Each test takes less than a second; with linear
+ * Clients can choose keys with equal hash codes. Each test takes a few seconds; with linear
  * searches among such keys it would take minutes.
  */
-@Timeout(30)
 class OneHashCodeTest {
     private static final int KEYS = 100_000;
     private static final int PER_ENTRY = 4_000;
 
+    /** Unlike real time, CPU time does not depend on the tests that run beside this one. */
+    private static final Duration MAX_CPU_TIME = Duration.ofSeconds(30);
+
+    private final Duration cpuTimeAtStart = cpuTime();
     private final LockStateMachine machine = new LockStateMachine();
     private final TestSession session = new TestLog(machine).open();
 
@@ -86,6 +90,11 @@ class OneHashCodeTest {
             }
             assertThat(machine.apply(machine.appliedIndex() + 1, new Entry(0, commands)).outcomes())
                     .allMatch(outcome -> outcome.kind() == expected);
+            assertThat(cpuTime().minus(cpuTimeAtStart)).isLessThan(MAX_CPU_TIME);
         }
+    }
+
+    private static Duration cpuTime() {
+        return Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
     }
 }
