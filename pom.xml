@@ -101,6 +101,8 @@
     <selenium.version>4.35.0</selenium.version>
     <shedlock.version>7.10.1</shedlock.version>
     <shedlock6.version>6.10.0</shedlock6.version>
+    <!-- How many schedules SimulationTest runs. -->
+    <simulation.schedules>500</simulation.schedules>
     <sisu.version>1.0.1</sisu.version>
     <skipTests>false</skipTests>
     <slf4j.version>2.0.20</slf4j.version>
@@ -521,6 +523,7 @@
           <systemPropertyVariables>
 
             <junit.jupiter.execution.timeout.default>${test.limit}</junit.jupiter.execution.timeout.default>
+            <simulation.schedules>${simulation.schedules}</simulation.schedules>
             <test.effort>${test.effort}</test.effort>
             <jqwik.database>${project.build.directory}/jqwik-${surefire.forkNumber}</jqwik.database>
           </systemPropertyVariables>
@@ -660,6 +663,7 @@
       <!-- What scripts/test runs: all static checks, the tests that are not slow, and one failover. -->
       <id>fast</id>
       <properties>
+        <simulation.schedules>50</simulation.schedules>
         <test.class-data/>
         <test.effort>10</test.effort>
       </properties>
@@ -728,6 +732,7 @@
       <!-- What scripts/test runs in its long tier, before the chaos runs. -->
       <id>long</id>
       <properties>
+        <simulation.schedules>5000</simulation.schedules>
         <test.effort>1000</test.effort>
         <test.jit/>
         <test.limit>4 h</test.limit>

@@ -26,7 +26,11 @@ import java.util.List;
  */
 @Tag("alone")
 class ChaosSmokeIT {
-    static final List<String> PASSING = Smoke.PASSING;
+    /** What CI runs: faults of the leader and its network, and faults of disks. */
+    static final List<String> SAMPLE = List.of("smoke-a", "smoke-b");
+
+    static final List<String> OTHERS =
+            Smoke.PASSING.stream().filter(name -> !SAMPLE.contains(name)).toList();
 
     private static Capabilities machine;
     private static Layout layout;
@@ -41,12 +45,20 @@ class ChaosSmokeIT {
     }
 
     @ParameterizedTest
-    @FieldSource("PASSING")
+    @FieldSource("SAMPLE")
     void faultsBreakNoPromise(String schedule) throws IOException {
         assertGood(Smoke.passes(schedule, machine, layout, folder(), System.out));
     }
 
+    @ParameterizedTest
+    @FieldSource("OTHERS")
+    @Tag("long")
+    void norDoTheOtherSchedules(String schedule) throws IOException {
+        faultsBreakNoPromise(schedule);
+    }
+
     @Test
+    @Tag("long")
     void aPlantedBugIsFound() throws IOException {
         assertGood(Smoke.controlFails(machine, layout, folder(), System.out));
     }

@@ -15,6 +15,7 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.NodeStatus;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -42,6 +43,7 @@ class HandOffIT {
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     @Test
+    @Tag("long")
     void aReleaseWakesOneOfAThousandWaitersAndCostsAsMuchAsWithTen() throws Exception {
         // The history appends a clock announcement every 15 s, which would count as an entry.
         ClusterRun.onThreeNodes("hand-off", List.of("history: {size-mib: 0}"), HandOffIT::handOff);

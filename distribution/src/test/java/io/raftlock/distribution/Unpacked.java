@@ -7,6 +7,7 @@ import io.raftlock.harness.cluster.ClassData;
 import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.host.Programs;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,9 @@ record Unpacked(Path folder) {
     static final Duration BOUND = Duration.ofMinutes(5);
     static final String JAVA_HOME = System.getProperty("java.home");
 
+    /** Copying this is much faster than decompressing the jars again. */
+    private static Path linkedTemplate;
+
     static Unpacked in(Path folder) {
         Unpacked archive = new Unpacked(folder);
         archive.run("tar --strip-components=1 -xf '%s'".formatted(built("raft-lock-%s.tar.gz")));
@@ -30,11 +34,17 @@ record Unpacked(Path folder) {
      * Unpacks the archive with links to the built jars in place of its own, because the tests'
      * {@link ClassData} fits only those. {@link ArchiveIT} checks that they are identical.
      */
-    static Unpacked withLinkedJars(Path folder) {
-        Unpacked archive = in(folder);
-        archive.run(
-                "for jar in *.jar lib/*.jar; do ln -sf '%s'/$jar $jar; done"
-                        .formatted(Distribution.find().jar().getParent()));
+    static synchronized Unpacked withLinkedJars(Path folder) throws IOException {
+        if (linkedTemplate == null) {
+            Unpacked template =
+                    in(Files.createTempDirectory(Path.of("target").toAbsolutePath(), "linked"));
+            template.run(
+                    "for jar in *.jar lib/*.jar; do ln -sf '%s'/$jar $jar; done"
+                            .formatted(Distribution.find().jar().getParent()));
+            linkedTemplate = template.folder();
+        }
+        Unpacked archive = new Unpacked(folder);
+        archive.run("cp -a '%s'/* .".formatted(linkedTemplate));
         return archive;
     }
 

@@ -14,18 +14,11 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 public final class Effort {
     private static final long PERCENT = Long.getLong("test.effort", 100);
 
-    private static final long PERCENT_IN_CI = 20;
-
     private Effort() {}
 
     /** Returns how many of the seeds or rounds to run: at least one. */
     public static int scale(int count) {
         return Math.toIntExact(Math.max(1, count * PERCENT / 100));
-    }
-
-    /** As {@link #scale}, for a test of which CI runs all seeds too. */
-    public static int scaleExceptInCi(int count) {
-        return PERCENT == PERCENT_IN_CI ? count : scale(count);
     }
 
     /** Scales the tries of every property that sets them. jqwik loads it as a service. */

@@ -19,6 +19,7 @@ import io.raftlock.harness.host.Unchecked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -85,6 +86,7 @@ class ClientProcessIT {
     }
 
     @Test
+    @Tag("long")
     void eachWorkloadDoesAllThatItIsFor() {
         List<WorkloadKind> left = new ArrayList<>(List.of(WorkloadKind.values()));
         left.remove(WorkloadKind.SWEEP);

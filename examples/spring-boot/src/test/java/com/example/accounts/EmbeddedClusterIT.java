@@ -77,14 +77,24 @@ class EmbeddedClusterIT {
     }
 
     @Test
+    void restartingAnInstanceLosesNoLockAndNoDeposit() throws Exception {
+        restartUnderLoad(1);
+    }
+
+    @Test
+    @Tag("long")
     void aRollingRestartLosesNoLockAndNoDeposit() throws Exception {
+        restartUnderLoad(COUNT);
+    }
+
+    private void restartUnderLoad(int restarts) throws Exception {
         startAll();
         Deposits deposits = new Deposits(() -> instances);
         try (RaftLockClient client = RaftLockClient.builder().endpoints(endpoints).build();
                 LockGrant kept = client.lock("kept").acquire();
                 deposits) {
             deposits.await();
-            for (int i = 0; i < COUNT; i++) {
+            for (int i = 0; i < restarts; i++) {
                 instances.get(i).stop();
                 deposits.await();
                 instances.set(i, start(i));

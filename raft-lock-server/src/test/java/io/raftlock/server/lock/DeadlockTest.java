@@ -202,7 +202,7 @@ class DeadlockTest {
     void anAlarmIsRaisedIfAndOnlyIfTheWaitWouldNeverEnd() {
         Random chance = new Random(25);
         int alarms = 0;
-        for (int run = 0; run < 3_000; run++) {
+        for (int run = 0; run < Effort.scale(3_000); run++) {
             begin();
             for (int step = 0; step < 14; step++) {
                 int owner = chance.nextInt(4);
@@ -227,7 +227,7 @@ class DeadlockTest {
                 alarms += isAlarm ? 1 : 0;
             }
         }
-        assertThat(alarms).isGreaterThan(300);
+        assertThat(alarms).isGreaterThan(Effort.scale(300));
     }
 
     private boolean endsFor(LockStateMachine state, long owner) {

@@ -2,6 +2,7 @@ package io.raftlock.server.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,7 +27,14 @@ class SnapshotSizeTest {
 
     /** The length of texts changes nothing about the growth. */
     @ParameterizedTest
+    @Tag("long")
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = ".*(LONG_NAME|METADATA|WIDE).*")
+    void everyKindOfStateGrowsLinearly(Population population) throws Exception {
+        tenTimesTheStateTakesTenTimesTheRoom(population);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MUTEXES", "READERS", "WAITERS"})
     void tenTimesTheStateTakesTenTimesTheRoom(Population population) throws Exception {
         assertThat(excessOfMany(population.name())).isEmpty();
     }
@@ -34,6 +42,7 @@ class SnapshotSizeTest {
     @ParameterizedTest
     @EnumSource(
             names = {"MUTEXES", "READERS", "WAITERS", "HELD_SETS", "WAITING_SETS", "OPEN_LATCHES"})
+    @Tag("long")
     void soDoesASnapshotOfFormat5(Population population) throws Exception {
         assertThat(excessOfMany(population, Snapshot.RECALLS_FORMAT)).isEmpty();
     }

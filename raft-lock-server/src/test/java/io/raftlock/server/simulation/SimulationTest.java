@@ -2,8 +2,6 @@ package io.raftlock.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.server.Effort;
-
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -47,7 +45,7 @@ class SimulationTest {
             runLoad(only);
             return;
         }
-        long schedules = Long.getLong("simulation.schedules", Effort.scaleExceptInCi(500));
+        long schedules = Long.getLong("simulation.schedules", 500);
         long first = Long.getLong("simulation.first", 1);
         long startNanos = System.nanoTime();
         for (long done = 1; done <= schedules && failures.size() < MAX_FAILURES; done++) {
