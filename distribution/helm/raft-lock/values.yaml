@@ -30,6 +30,7 @@ adminSecret:
 # A change takes effect without a restart.
 logLevel: info
 # Additional keys from docs/configuration.md, such as {session: {min-ttl: 5s}}. A change restarts the nodes.
+# {cluster: production} names a new cluster, so that clients can expect it. The name cannot change later.
 config: {}
 # Additional host names that HTTP API requests without TLS may use, such as that of an Ingress.
 apiHosts: []

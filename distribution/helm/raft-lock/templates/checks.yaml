@@ -29,3 +29,11 @@
 {{- fail (printf "the first user, %s, would administer the cluster: list a user with the right \"administer\" first" $first.name) -}}
 {{- end -}}
 {{- end -}}
+{{- $name := include "raft-lock.name" . -}}
+{{- if dig "status" "readyReplicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) -}}
+{{- $installed := dig "data" "node.yaml" "" (lookup "v1" "ConfigMap" .Release.Namespace $name) | fromYaml -}}
+{{- $cluster := dig "cluster" "raft-lock" $installed -}}
+{{- if and $installed.members (ne $cluster (dig "cluster" "raft-lock" (.Values.config | default dict))) -}}
+{{- fail (printf "the running cluster is named %s, and its nodes would not start under another name: set config.cluster=%s" $cluster $cluster) -}}
+{{- end -}}
+{{- end -}}

@@ -32,8 +32,8 @@ class CredentialsTest extends SimulatedClient {
         cluster.elect(0);
         cluster.answersInstead =
                 request ->
-                        request instanceof Request.Hello hello
-                                        && !new Login("billing", secret).equals(hello.login())
+                        request instanceof Request.Authenticate attempt
+                                        && !new Login("billing", secret).equals(attempt.login())
                                 ? WRONG
                                 : null;
     }
@@ -72,7 +72,7 @@ class CredentialsTest extends SimulatedClient {
         loop.advance(Duration.ofSeconds(2));
         accept("old");
         loop.advance(Duration.ofSeconds(30));
-        assertThat(grant.join().isHeld()).isTrue();
+        assertThat(valueOf(grant).isHeld()).isTrue();
     }
 
     @Test

@@ -225,6 +225,7 @@ class LoadBalancerTest extends SimulatedClient {
                 .isInstanceOf(ClusterUnavailableException.class)
                 .hasMessageContaining("always leads to the follower 10.0.0.2:2")
                 .hasMessageContaining("the leader at 10.0.0.1:1 is unreachable")
+                .hasMessageContaining("port-forward")
                 .hasMessageContaining("session affinity");
         assertThat(connects).isLessThan(45);
     }

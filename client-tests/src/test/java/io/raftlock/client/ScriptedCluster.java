@@ -8,6 +8,7 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.memory.MemoryLog;
@@ -91,6 +92,8 @@ final class ScriptedCluster implements Transport, Scheduler {
 
     final class Node {
         final Address address;
+        ClusterIdentity identity = ClusterIdentity.UNKNOWN;
+        final List<Request> received = new ArrayList<>();
         boolean up = true;
         boolean silent;
 
@@ -406,6 +409,7 @@ final class ScriptedCluster implements Transport, Scheduler {
         private void arrive(RequestFrame frame) {
             if (node.up && !node.silent && requestArrives.test(frame.request())) {
                 received.add(frame.request());
+                node.received.add(frame.request());
                 lastArrivalNanos = loop.nanoTime();
                 serve(frame);
             }
@@ -420,9 +424,19 @@ final class ScriptedCluster implements Transport, Scheduler {
                 deliver(new ResponseFrame(frame.callId(), canned));
             } else if (request instanceof Request.Hello hello) {
                 int newest = Math.min(hello.maxVersion(), version);
+                if (newest >= Request.Kind.AUTHENTICATE.version()
+                        && !node.identity.equals(ClusterIdentity.UNKNOWN)) {
+                    deliver(new ResponseFrame(ResponseFrame.PUSH, node.identity));
+                }
                 Request older = new Request.Hello(hello.minVersion(), newest, hello.login());
                 served.receive(new RequestFrame(frame.group(), frame.callId(), older));
-            } else if (node == leader) {
+            } else if (request instanceof Request.DescribeCluster
+                    && !node.identity.equals(ClusterIdentity.UNKNOWN)) {
+                deliver(
+                        new ResponseFrame(
+                                frame.callId(),
+                                new Response.ClusterView(node.identity.id(), List.of())));
+            } else if (node == leader || request instanceof Request.Authenticate) {
                 served.receive(frame);
             } else {
                 deliver(new ResponseFrame(frame.callId(), node.answerWithoutMajority(request)));

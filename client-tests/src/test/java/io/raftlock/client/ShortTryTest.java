@@ -168,4 +168,31 @@ class ShortTryTest extends SimulatedClient {
         assertThat(server.waiters("k")).isEqualTo(1);
         assertThat(tried).isNotDone();
     }
+
+    @Test
+    void theFirstTryOfANewClientAcquiresAFreeLock() throws Exception {
+        cluster.extraNanos = request -> Duration.ofMillis(200).toNanos();
+        CompletableFuture<Optional<LockGrant>> async =
+                newClient(3).lock("other").tryAcquireAsync(SHORT);
+        FutureTask<Boolean> blocking = thread.start(() -> lock.tryLock(SHORT));
+        loop.advance(Duration.ofSeconds(2));
+
+        assertThat(valueOf(async)).isPresent();
+        assertThat(thread.finishNow(blocking)).isTrue();
+    }
+
+    @Test
+    void aNewClientWaitsForASilentClusterOnlyOnce() {
+        cluster.fallSilent();
+        assertThat(timeUntilDone(lock.tryAcquireAsync(SHORT), TTL))
+                .isBetween(Duration.ofSeconds(3), Duration.ofMillis(3_100));
+        assertThat(timeUntilDone(lock.tryAcquireAsync(SHORT), TTL)).isEqualTo(SHORT);
+    }
+
+    @Test
+    void aNewClientStopsWaitingWhenAllNodesHaveFailed() {
+        cluster.killAll();
+        assertThat(timeUntilDone(lock.tryAcquireAsync(SHORT), TTL))
+                .isLessThan(Duration.ofMillis(300));
+    }
 }

@@ -7,16 +7,21 @@ import io.raftlock.protocol.InternalLimits;
 
 import java.security.SecureRandom;
 import java.util.Random;
+import java.util.concurrent.Executor;
 
 /** Platforms for clients whose loop and network a test provides. */
 final class TestPlatform {
     private TestPlatform() {}
 
     static Platform of(Loop loop, Transport transport, long seed) {
+        return of(loop, transport, seed, task -> loop.startThread("test-background", task));
+    }
+
+    static Platform of(Loop loop, Transport transport, long seed, Executor background) {
         return new Platform(
                 loop,
                 transport,
-                task -> loop.startThread("test-background", task),
+                background,
                 new Random(seed),
                 new SecureRandom(),
                 "test",

@@ -156,4 +156,26 @@ class TroubledApplicationTest extends SocketCluster {
         LockGrant first = troubled.lock("a").acquireAsync().join();
         assertThat(troubled.lock("b").acquire().token()).isGreaterThan(first.token());
     }
+
+    @Test
+    void aLeaderIsInterruptedAndOtherLocksSurviveWhenNoThreadCanStart() throws Exception {
+        troubled =
+                builder()
+                        .build(
+                                TestPlatform.of(
+                                        loop,
+                                        transport,
+                                        1,
+                                        task -> {
+                                            throw new OutOfMemoryError(
+                                                    "unable to create native thread");
+                                        }));
+        lead();
+        LockGrant other = troubled.lock("other").acquire();
+
+        serverLoop.execute(() -> cluster.server.forceRelease("job", Duration.ofMinutes(5), ""));
+
+        assertThat(interrupted.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(other.isHeld()).isTrue();
+    }
 }

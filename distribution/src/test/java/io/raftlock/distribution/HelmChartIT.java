@@ -119,6 +119,18 @@ class HelmChartIT extends OnKubernetes {
     }
 
     @Test
+    void aClusterCanBeNamedButNotRenamed() {
+        shell.run(INSTALL + "--set config.cluster=production");
+        assertThat(shell.run("kubectl get configmap raft-lock -o yaml"))
+                .contains("cluster: production");
+        setReady(true, true, true);
+        shell.run("kubectl wait statefulset raft-lock --for=jsonpath='{.status.readyReplicas}'=3");
+
+        assertThat(shell.refusal(UPGRADE + "--set config.cluster=staging"))
+                .contains("set config.cluster=production");
+    }
+
+    @Test
     void recreateReturnsOnlyWhenTheOldPodIsGone() {
         shell.run(INSTALL);
         setReady(true, true, true);

@@ -6,6 +6,7 @@ import io.raftlock.harness.host.Programs;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +20,6 @@ import java.util.regex.Pattern;
 
 /** Runs the blocks of the how-to pages in the unpacked archive, on another loopback address. */
 class RunbookIT {
-    private static final int STATUS_RETRIES = 3;
 
     private final String host = Unpacked.ownNetwork() + 1;
     private Unpacked archive;
@@ -70,9 +70,26 @@ class RunbookIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"members.md", "backup.md", "runbook.md"})
+    void aPageCanBeFollowedFromTopToBottom(String page) throws IOException {
+        follow(Section.of(page));
+    }
+
+    @Test
+    void allNodesCanBeRestartedAndReset() throws IOException {
+        follow(List.of(Section.of("upgrade.md", "Restart all nodes")));
+        reset();
+    }
+
+    @ParameterizedTest
+    @Tag("long")
     @ValueSource(strings = {"upgrade.md", "members.md", "backup.md", "runbook.md"})
     void aPageCanBeFollowedFromTopToBottomAndUndone(String page) throws IOException {
-        List<Section> sections = Section.of(page);
+        follow(Section.of(page));
+        reset();
+    }
+
+    private void follow(List<Section> sections) {
         assertThat(sections).isNotEmpty();
         run("bin/cluster start");
         assertThat(run("cat data/node1/pid").strip()).containsOnlyDigits();
@@ -81,7 +98,9 @@ class RunbookIT {
             run(section.script());
             assertAllAnswer(section.title().contains("five") ? 5 : 3, section);
         }
+    }
 
+    private void reset() throws IOException {
         Section reset = Section.of("install.md", "Stop or reset the trial cluster");
         run(reset.script());
         assertAllAnswer(3, reset);
@@ -89,15 +108,9 @@ class RunbookIT {
 
     private void assertAllAnswer(int members, Section after) {
         String status =
-                "for file in config/node*.yaml; do bin/raft-lock status --config $file && exit; done";
+                "for file in config/node*.yaml; do bin/raft-lock status --timeout 30s --config $file && exit; done";
         String expected = "%d of %d nodes answer".formatted(members, members);
-        // On a busy machine, a healthy node can miss the command's time limit.
         Programs.Result result = archive.attempt(List.of(), status);
-        for (int retry = 0;
-                retry < STATUS_RETRIES && !result.output().contains(expected);
-                retry++) {
-            result = archive.attempt(List.of(), status);
-        }
         assertThat(result.output()).as("after \"%s\"", after).contains(expected);
         assertThat(result.exitCode()).as(result.output()).isZero();
     }

@@ -19,6 +19,7 @@ import io.raftlock.client.internal.link.Address;
 import io.raftlock.client.internal.locks.ClusterStripedLock;
 import io.raftlock.client.internal.locks.Locks;
 import io.raftlock.client.internal.session.ClientSession;
+import io.raftlock.connection.ClusterPin;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
@@ -364,6 +365,7 @@ public final class RaftLockClient implements AutoCloseable {
                 Duration.ofMillis(ProtocolLimits.MAX_SESSION_TTL_MILLIS);
 
         private List<Address> endpoints = List.of();
+        private String cluster = "";
         private Duration sessionTtl = Duration.ofSeconds(10);
         private Duration requestTimeout = Duration.ofSeconds(5);
         private Duration cacheFor = Duration.ZERO;
@@ -396,6 +398,24 @@ public final class RaftLockClient implements AutoCloseable {
                 Objects.requireNonNull(address, "address");
             }
             endpoints = Address.parseAll(addresses);
+            return this;
+        }
+
+        /**
+         * Sets the cluster that the client expects at its endpoints. Nodes of other clusters count
+         * as unreachable. Default: the cluster that most of the responding endpoints belong to when
+         * the client first connects.
+         *
+         * <p>A name stays the same when a cluster is restored, but only nodes of 0.4.0 and later
+         * report it. An id is unique, but a restored cluster has a new one, which a client needs at
+         * its next start.
+         *
+         * @param nameOrId {@code cluster} in the nodes' configuration, {@code clusterId} in the
+         *     output of {@code raft-lock status --json}, or empty for the default
+         * @throws IllegalArgumentException if no cluster can have this name or id
+         */
+        public Builder cluster(String nameOrId) {
+            cluster = ClusterPin.parse(Objects.requireNonNull(nameOrId, "nameOrId"));
             return this;
         }
 
@@ -624,6 +644,7 @@ public final class RaftLockClient implements AutoCloseable {
             ClientSettings settings =
                     new ClientSettings(
                             endpoints,
+                            cluster,
                             sessionTtl,
                             requestTimeout,
                             cacheFor,

@@ -8,7 +8,10 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
@@ -28,10 +31,13 @@ public final class Connection {
     private final Executor loopExecutor;
     private final Request.Hello hello;
     private final Consumer<Response> pushListener;
-    private final FrameChannel frameChannel;
+    private final Function<FrameChannel.Listener, FrameChannel> channelFactory;
     private final Conversation<CompletableFuture<Response>> conversation;
     private final CompletableFuture<Response> greeting = new CompletableFuture<>();
     private final CompletableFuture<IOException> closed = new CompletableFuture<>();
+    private FrameChannel frameChannel;
+    private Runnable connectChannel = () -> {};
+    private @Nullable Handshake handshake;
 
     /**
      * Creates a connection on the given event loop.
@@ -60,6 +66,7 @@ public final class Connection {
         this.loopExecutor = loopExecutor;
         this.hello = hello;
         this.pushListener = pushListener;
+        this.channelFactory = channelFactory;
         frameChannel = channelFactory.apply(new ChannelListener());
         conversation = new Conversation<>(hello);
     }
@@ -72,8 +79,36 @@ public final class Connection {
      */
     public CompletableFuture<Response> open(Bootstrap bootstrap, Consumer<Channel> tlsInitializer) {
         loopExecutor.execute(
-                () -> frameChannel.connect(bootstrap, tlsInitializer, frameChannel::fail));
+                () -> {
+                    connectChannel =
+                            () ->
+                                    frameChannel.connect(
+                                            bootstrap.clone(), tlsInitializer, frameChannel::fail);
+                    if (isOpen()) {
+                        connectChannel.run();
+                    }
+                });
         return greeting;
+    }
+
+    /**
+     * Withholds the credentials and the {@link #greeting} until {@link #accept} is called. Call it
+     * on the loop, before the connection is established.
+     *
+     * @param judge receives the node's identity, and must accept or close the connection
+     */
+    public void identifyFirst(Consumer<IdentifiedNode> judge) {
+        handshake = new Handshake(hello, new HandshakeOwner(judge));
+    }
+
+    /**
+     * Completes the handshake with the node that {@link #identifyFirst} reported. Call it on the
+     * loop.
+     */
+    public void accept() {
+        if (handshake != null && isOpen()) {
+            handshake.proceed();
+        }
     }
 
     /** Returns the node's greeting: its response to {@link Request.Hello}. */
@@ -123,10 +158,15 @@ public final class Connection {
 
     /** Closes the connection without waiting. Requests already made are still sent. */
     public void close() {
+        close(new IOException("the connection was closed"));
+    }
+
+    /** As {@link #close()}, with the reason for which the unanswered requests fail. */
+    public void close(IOException reason) {
         loopExecutor.execute(
                 () -> {
                     frameChannel.close();
-                    end(new IOException("the connection was closed"));
+                    end(reason);
                 });
     }
 
@@ -146,10 +186,55 @@ public final class Connection {
         }
     }
 
+    private final class HandshakeOwner implements Handshake.Owner {
+        private final Consumer<IdentifiedNode> judge;
+
+        HandshakeOwner(Consumer<IdentifiedNode> judge) {
+            this.judge = judge;
+        }
+
+        @Override
+        public void send(Request request, Consumer<Response> handler) {
+            ask(request)
+                    .thenAccept(handler)
+                    .exceptionally(
+                            failure -> {
+                                frameChannel.fail(failure);
+                                return null;
+                            });
+        }
+
+        @Override
+        public void reconnect() {
+            frameChannel.close();
+            frameChannel = channelFactory.apply(new ChannelListener());
+            connectChannel.run();
+        }
+
+        @Override
+        public void identified(IdentifiedNode node) {
+            judge.accept(node);
+        }
+
+        @Override
+        public void finished(Response response) {
+            greeting.complete(response);
+        }
+
+        @Override
+        public void failed(String reason) {
+            frameChannel.fail(reason, null);
+        }
+    }
+
     private final class ChannelListener implements FrameChannel.Listener {
         @Override
         public void connected() {
-            send(hello, greeting);
+            if (handshake == null) {
+                send(hello, greeting);
+            } else {
+                handshake.connected();
+            }
         }
 
         @Override
@@ -162,6 +247,10 @@ public final class Connection {
                     && refused.code() == ErrorCode.MALFORMED) {
                 // The node could not read a call id, and is about to close the connection.
                 frameChannel.fail(FailureText.of(refused), null);
+            } else if (response instanceof ClusterIdentity identity) {
+                if (handshake != null) {
+                    handshake.pushed(identity);
+                }
             } else if (frame.isPush()) {
                 pushListener.accept(response);
             }

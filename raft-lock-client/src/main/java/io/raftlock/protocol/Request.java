@@ -22,6 +22,12 @@ public sealed interface Request {
         }
     }
 
+    /**
+     * Presents credentials directly after a {@link Hello} without any, so that a client can check
+     * the node's cluster first. Since version 5. Internal, not public API.
+     */
+    record Authenticate(Login login) implements Request {}
+
     /** Opens a session. A retry with the same secret returns the same session. */
     record OpenSession(SessionSecret secret, long ttlMillis, ClientMetadata metadata)
             implements Request {}
@@ -735,7 +741,8 @@ public sealed interface Request {
         FIRST_ATTEMPT(52, 4, FirstAttempt.class),
         READ_VERSIONS(53, 4, ReadVersions.class),
         DESCRIBE_REDIS_PORT(54, 4, DescribeRedisPort.class),
-        GIVE_UP_SESSION(55, 4, GiveUpSession.class);
+        GIVE_UP_SESSION(55, 4, GiveUpSession.class),
+        AUTHENTICATE(56, 5, Authenticate.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

@@ -19,6 +19,34 @@ public sealed interface Response {
      */
     record Welcome(int version, String nodeId) implements Response {}
 
+    /**
+     * The cluster that a node belongs to, pushed before its {@link Welcome}. An empty text means
+     * "unknown". Since version 5. Internal, not public API.
+     *
+     * @param isMember false while the node is starting or waiting to join
+     * @param address the node's advertised client address
+     * @param disks the shortened disk ids of the members. A backup has these, but not the cluster
+     *     id
+     * @param predecessors the ids and {@code disks} of the clusters that this one has replaced
+     */
+    record ClusterIdentity(
+            String name,
+            String id,
+            boolean isMember,
+            String address,
+            List<String> disks,
+            List<String> predecessors)
+            implements Response {
+        /** Stands for a node that cannot tell: an old one, or an in-memory node for tests. */
+        public static final ClusterIdentity UNKNOWN =
+                new ClusterIdentity("", "", true, "", List.of(), List.of());
+
+        public ClusterIdentity {
+            disks = List.copyOf(disks);
+            predecessors = List.copyOf(predecessors);
+        }
+    }
+
     /** The session is open, and this connection is attached to it. */
     record SessionOpened(SessionId session, long ttlMillis) implements Response {}
 
@@ -492,7 +520,8 @@ public sealed interface Response {
         HISTORY(39, History.class),
         BUSIEST(40, Busiest.class),
         VERSIONS(41, Versions.class),
-        REDIS_PORT(42, RedisPort.class);
+        REDIS_PORT(42, RedisPort.class),
+        CLUSTER_IDENTITY(43, ClusterIdentity.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

@@ -382,6 +382,10 @@ class GoldenFramesTest {
         request("request.read_versions", new Request.ReadVersions(session, List.of(NAME)));
         response("response.versions", new Response.Versions(List.of(version)));
         request("request.describe_redis_port", new Request.DescribeRedisPort());
+        request("request.authenticate", new Request.Authenticate(new Login("u", "s")));
+        response(
+                "response.cluster_identity",
+                new Response.ClusterIdentity("n", "i", true, "a:1", List.of("d"), List.of("p")));
         response("response.redis_port", new Response.RedisPort("r:3"));
         request(
                 "request.give_up_session",

@@ -86,9 +86,9 @@ final class ClusterOptions {
         RaftLockClient.Builder builder =
                 RaftLockClient.builder()
                         .endpoints(
-                                addresses().stream()
-                                        .map(HostPort::toString)
-                                        .toArray(String[]::new));
+                                addresses().stream().map(HostPort::toString).toArray(String[]::new))
+                        .cluster(connectionOptions().cluster());
+        connectionOptions().timeout().ifPresent(builder::requestTimeout);
         Login login = connectionOptions().login(user);
         return login == null
                 ? builder

@@ -94,7 +94,7 @@ record ClusterSplit(List<List<NodeAnswer.Up>> clusters) {
     /** Says which nodes form which cluster, and what to do. */
     String text() {
         return ("the nodes belong to %d different clusters, each of which can grant the same lock (%s):"
-                        + " stop the nodes of all but one, or correct the addresses if the clusters are meant to be separate")
+                        + " stop the nodes of all but one, or correct the addresses or pass --cluster ID if the clusters are meant to be separate")
                 .formatted(
                         clusters.size(),
                         clusters.stream()

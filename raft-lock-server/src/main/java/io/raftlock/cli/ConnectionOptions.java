@@ -1,6 +1,7 @@
 package io.raftlock.cli;
 
 import io.raftlock.client.TlsOptions;
+import io.raftlock.connection.ClusterPin;
 import io.raftlock.protocol.Login;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.AdminSecret;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +31,7 @@ import java.util.Optional;
 /** Options that select the nodes to contact and how to connect to them. */
 final class ConnectionOptions {
     static final String CA_VARIABLE = "RAFT_LOCK_CA";
+    private static final String CLUSTER_VARIABLE = "RAFT_LOCK_CLUSTER";
     private static final String CERT_VARIABLE = "RAFT_LOCK_CERT";
     private static final String KEY_VARIABLE = "RAFT_LOCK_KEY";
     private static final String SECRET_VARIABLE = "RAFT_LOCK_ADMIN_SECRET";
@@ -62,6 +65,20 @@ final class ConnectionOptions {
             description =
                     "PEM file with the private key of the certificate. Default: RAFT_LOCK_KEY.")
     private @Nullable Path key;
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME|ID",
+            description = "Ignore the nodes of all other clusters. Default: RAFT_LOCK_CLUSTER.")
+    private @Nullable String cluster;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            converter = TimeoutConverter.class,
+            description =
+                    "How long a node may take to connect, and to answer a request. Default: 2s for its status, otherwise up to 10s.")
+    private @Nullable Duration timeout;
 
     ConnectionOptions(Map<String, String> environment) {
         this.environment = environment;
@@ -148,6 +165,24 @@ final class ConnectionOptions {
         return optionOrVariable(certificate, CERT_VARIABLE);
     }
 
+    /** Returns the name or id of the expected cluster, or an empty string for any. */
+    String cluster() {
+        try {
+            return ClusterPin.parse(
+                    cluster == null ? variable(CLUSTER_VARIABLE).orElse("") : cluster);
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    (cluster == null ? CLUSTER_VARIABLE : "--cluster")
+                            + ": "
+                            + invalid.getMessage());
+        }
+    }
+
+    Optional<Duration> timeout() {
+        return Optional.ofNullable(timeout);
+    }
+
     /** Returns a new request sender without a login, for requests that need no rights. */
     NodeCalls calls() {
         return callsAs(null);
@@ -159,24 +194,25 @@ final class ConnectionOptions {
     }
 
     private NodeCalls callsAs(@Nullable Login caller) {
-        if (!isEncrypted()) {
-            return new NodeCalls(
-                    caller, null, /* isTlsOptional= */ false, /* hasCertificate= */ false);
-        }
+        return new NodeCalls(
+                new NodeCalls.Settings(
+                        caller,
+                        isEncrypted() ? tlsClient() : null,
+                        isTlsOptional(),
+                        certificate() != null,
+                        cluster(),
+                        timeout));
+    }
+
+    private TlsClient tlsClient() {
         Path caFile = caFile();
         Path certificateFile = certificate();
         try {
-            return new NodeCalls(
-                    caller,
-                    new TlsClient(
-                            caFile == null
-                                    ? PeerTrust.ofPlatform()
-                                    : PeerTrust.of(new PemFile(caFile).certificates()),
-                            certificateFile == null
-                                    ? null
-                                    : Identity.read(certificateFile, requiredKey())),
-                    isTlsOptional(),
-                    certificateFile != null);
+            return new TlsClient(
+                    caFile == null
+                            ? PeerTrust.ofPlatform()
+                            : PeerTrust.of(new PemFile(caFile).certificates()),
+                    certificateFile == null ? null : Identity.read(certificateFile, requiredKey()));
         } catch (IllegalArgumentException invalid) {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(invalid.getMessage()));
         }
@@ -268,6 +304,18 @@ final class ConnectionOptions {
             } catch (IllegalArgumentException invalid) {
                 throw new TypeConversionException(invalid.getMessage());
             }
+        }
+    }
+
+    static final class TimeoutConverter implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            Duration time = new StatusCommand.TimeConverter().convert(text);
+            if (time.toMillis() < 1 || time.compareTo(Duration.ofHours(1)) > 0) {
+                throw new TypeConversionException(
+                        "found \"%s\", expected 1ms to 1h".formatted(text));
+            }
+            return time;
         }
     }
 }

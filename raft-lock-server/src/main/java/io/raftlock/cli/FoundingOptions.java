@@ -15,6 +15,7 @@ import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.membership.Census;
+import io.raftlock.server.raft.membership.Lineage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,7 @@ final class FoundingOptions {
     private @Nullable Duration grace;
 
     /** The surviving state of the lost cluster, and the time at which it was saved. */
-    record SurvivingState(Snapshot state, long highestToken, Instant savedAt) {}
+    record SurvivingState(Snapshot state, long highestToken, Instant savedAt, Lineage lineage) {}
 
     FoundingOptions(Map<String, String> environment) {
         this.environment = environment;
@@ -256,7 +257,9 @@ final class FoundingOptions {
             long graceMillis,
             Output output)
             throws NodeStartException {
-        Optional<Path> oldDataDir = founder.found(survivingState.state(), epochBase, graceMillis);
+        Optional<Path> oldDataDir =
+                founder.found(
+                        survivingState.state(), survivingState.lineage(), epochBase, graceMillis);
         PrintWriter out = output.messageWriter();
         out.printf(
                 "Node %s can start now, as the first member of a new cluster %s:%n",

@@ -39,9 +39,9 @@ final class LeaderCalls implements AutoCloseable {
             NodeCalls.Timeouts.of(ANSWER_TIMEOUT);
 
     /**
-     * The timeouts for the first attempt to reach a configured node, provided that other configured
-     * nodes remain to be tried. The handshake timeout is short so that the search quickly moves
-     * past a paused node, which accepts connections but never responds.
+     * The timeouts for the first attempt to reach a node, unless it is the last configured one. The
+     * handshake timeout is short so that the search quickly moves past a paused node, which accepts
+     * connections but never responds.
      */
     private static final NodeCalls.Timeouts FIRST_ATTEMPT_TIMEOUTS =
             new NodeCalls.Timeouts(Duration.ofSeconds(2), ANSWER_TIMEOUT);
@@ -70,6 +70,7 @@ final class LeaderCalls implements AutoCloseable {
         this.calls = calls;
         this.nodes = List.copyOf(nodes);
         this.searchTimeout = searchTimeout;
+        calls.chooseClusterAmong(this.nodes);
     }
 
     /**
@@ -82,14 +83,18 @@ final class LeaderCalls implements AutoCloseable {
         LeaderSearch search = new LeaderSearch(nodes, leader);
         Set<HostPort> triedNodes = new HashSet<>();
         long startNanos = System.nanoTime();
-        while (System.nanoTime() - startNanos < searchTimeout.toNanos()) {
+        // A paused node may use up a whole --timeout, which must leave time for the others.
+        long limitNanos =
+                searchTimeout
+                        .plus(calls.limit(Duration.ZERO).multipliedBy(nodes.size() / 2))
+                        .toNanos();
+        while (System.nanoTime() - startNanos < limitNanos && !search.isHopeless()) {
             HostPort node = search.next();
             long sentNanos = System.nanoTime();
             try {
                 boolean usesShortTimeout =
                         triedNodes.add(node)
-                                && nodes.contains(node)
-                                && !triedNodes.containsAll(nodes);
+                                && (!nodes.contains(node) || !triedNodes.containsAll(nodes));
                 Response answer =
                         send(
                                 node,
@@ -106,7 +111,7 @@ final class LeaderCalls implements AutoCloseable {
                     return answer;
                 }
             } catch (CompletionException failure) {
-                search.recordNoResponse(node, NoAnswerException.reasonOf(failure), sentNanos);
+                search.recordNoResponse(node, NoAnswerException.of(failure), sentNanos);
                 Optional<HostPort> tlsNode = search.nodeRequiringTls();
                 if (tlsNode.isPresent()) {
                     throw TlsRequired.errorFor(tlsNode.get());
@@ -126,7 +131,7 @@ final class LeaderCalls implements AutoCloseable {
         return Optional.ofNullable(leader)
                 .map(
                         node ->
-                                calls.sendToLeader(node, request, DEFAULT_TIMEOUTS)
+                                calls.send(node, request, DEFAULT_TIMEOUTS)
                                         .handle((answer, failure) -> answer)
                                         .join())
                 .filter(expectedType::isInstance)
@@ -145,7 +150,12 @@ final class LeaderCalls implements AutoCloseable {
                         .toList();
         List<CompletableFuture<Response>> pendingResponses =
                 others.stream()
-                        .map(node -> calls.send(node, request, OTHER_NODES_TIMEOUT))
+                        .map(
+                                node ->
+                                        calls.send(
+                                                node,
+                                                request,
+                                                NodeCalls.Timeouts.of(OTHER_NODES_TIMEOUT)))
                         .toList();
         List<Response> responses = new ArrayList<>();
         for (int index = 0; index < others.size(); index++) {
@@ -166,7 +176,7 @@ final class LeaderCalls implements AutoCloseable {
         if (calls.hasCredentials() && !hasCheckedCredentials) {
             // Ask the leader which user, if any, it has authenticated the caller as.
             Response credentialsResponse =
-                    calls.sendToLeader(node, IgnoredCredentials.QUESTION, timeouts).join();
+                    calls.send(node, IgnoredCredentials.QUESTION, timeouts).join();
             if (credentialsResponse instanceof Response.NotLeader
                     || isRefused(credentialsResponse, ErrorCode.DENIED)) {
                 return credentialsResponse;
@@ -174,7 +184,7 @@ final class LeaderCalls implements AutoCloseable {
             hasCheckedCredentials = credentialsResponse instanceof Response.Users;
             IgnoredCredentials.warning(calls.login(), credentialsResponse).ifPresent(LOG::warn);
         }
-        return calls.sendToLeader(node, request, timeouts).join();
+        return calls.send(node, request, timeouts).join();
     }
 
     /**

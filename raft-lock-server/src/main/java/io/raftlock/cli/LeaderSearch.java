@@ -1,5 +1,6 @@
 package io.raftlock.cli;
 
+import io.raftlock.cli.NoAnswerException.Kind;
 import io.raftlock.server.config.HostPort;
 
 import org.jspecify.annotations.Nullable;
@@ -8,10 +9,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -23,7 +26,9 @@ final class LeaderSearch {
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Duration SHORT_PAUSE = Duration.ofMillis(20);
     private static final int MAX_SHORT_PAUSES = 100;
-    private static final String BUSY = "is busy";
+
+    /** Allows for a load balancer that leads to the right cluster only some of the time. */
+    private static final int MAX_WRONG_CLUSTERS_IN_A_ROW = 10;
 
     /** The backoff for a failed address, as a multiple of the time that the attempt took. */
     private static final int BACKOFF_FACTOR = 3;
@@ -31,6 +36,8 @@ final class LeaderSearch {
     private final List<HostPort> nodes;
     private final Deque<HostPort> candidates = new ArrayDeque<>();
     private final Map<HostPort, String> failureReasons = new LinkedHashMap<>();
+    private final Map<HostPort, Kind> failureKinds = new HashMap<>();
+    private final Set<HostPort> busyNodes = new HashSet<>();
 
     /** The addresses that did not answer, with the time at which to try each again. */
     private final Map<HostPort, Long> retryAtNanos = new HashMap<>();
@@ -42,6 +49,7 @@ final class LeaderSearch {
     private @Nullable HostPort unlistedLeader;
 
     private int shortPauseCount;
+    private int wrongClustersInARow;
 
     /**
      * Creates a search.
@@ -83,17 +91,28 @@ final class LeaderSearch {
     /** Records that the node responded but did not serve the request. */
     void recordNotServed(HostPort node, String reason) {
         failureReasons.put(node, reason);
+        failureKinds.remove(node);
+        busyNodes.remove(node);
         retryAtNanos.remove(node);
+        wrongClustersInARow = 0;
         unlistedLeader = null;
     }
 
     void recordBusy(HostPort node, String reason) {
-        recordNotServed(node, BUSY + " (" + reason + ")");
+        recordNotServed(node, "is busy (" + reason + ")");
+        busyNodes.add(node);
     }
 
     /** Records that the node did not respond to a request sent at {@code sentNanos}. */
-    void recordNoResponse(HostPort node, String reason, long sentNanos) {
-        failureReasons.put(node, reason);
+    void recordNoResponse(HostPort node, NoAnswerException failure, long sentNanos) {
+        if (failure.kind() == Kind.NOT_A_MEMBER) {
+            recordNotServed(node, failure.reason());
+            return;
+        }
+        failureReasons.put(node, failure.reason());
+        failureKinds.put(node, failure.kind());
+        busyNodes.remove(node);
+        wrongClustersInARow = failure.kind() == Kind.WRONG_CLUSTER ? wrongClustersInARow + 1 : 0;
         long nowNanos = System.nanoTime();
         retryAtNanos.put(
                 node,
@@ -106,7 +125,7 @@ final class LeaderSearch {
     Optional<HostPort> nodeRequiringTls() {
         return retryAtNanos.keySet().containsAll(nodes)
                 ? nodes.stream()
-                        .filter(node -> TlsRequired.REASON.equals(failureReasons.get(node)))
+                        .filter(node -> failureKinds.get(node) == Kind.TLS_REQUIRED)
                         .findFirst()
                 : Optional.empty();
     }
@@ -123,6 +142,11 @@ final class LeaderSearch {
         return PAUSE;
     }
 
+    /** Whether every address keeps leading to the wrong cluster, so that waiting will not help. */
+    boolean isHopeless() {
+        return wrongClustersInARow >= Math.max(nodes.size(), MAX_WRONG_CLUSTERS_IN_A_ROW);
+    }
+
     /** Explains why the leader was not found. */
     String failureMessage() {
         return failureReasons.entrySet().stream()
@@ -131,15 +155,19 @@ final class LeaderSearch {
     }
 
     private String diagnosis() {
-        if (failureReasons.containsValue(NodeCalls.TOO_OLD)) {
+        if (failureKinds.containsValue(Kind.TOO_OLD)) {
             return "a node is too old for this command, so upgrade all nodes first: ";
         }
         if (unlistedLeader != null && retryAtNanos.containsKey(unlistedLeader)) {
-            return ("the leader at %s is unreachable, so make that address reachable or, behind"
-                            + " a load balancer, turn off session affinity: ")
+            return ("the leader at %s is unreachable, so make that address reachable, point a"
+                            + " port-forward at the leader instead, or turn off the load"
+                            + " balancer's session affinity: ")
                     .formatted(unlistedLeader);
         }
-        if (failureReasons.values().stream().anyMatch(reason -> reason.startsWith(BUSY))) {
+        if (failureKinds.containsValue(Kind.WRONG_CLUSTER)) {
+            return "no leader of the right cluster answers, so check the addresses and --cluster: ";
+        }
+        if (!busyNodes.isEmpty()) {
             return "the cluster is busy, so try again later: ";
         }
         return retryAtNanos.keySet().containsAll(failureReasons.keySet())

@@ -1,25 +1,66 @@
 package io.raftlock.cli;
 
+import io.raftlock.connection.FailureText;
+import io.raftlock.protocol.Response;
+
 import java.util.concurrent.CompletionException;
 
 /**
- * Thrown when a node does not respond to a request. The message gives the reason, without the
- * node's name or address.
+ * Thrown when a node does not serve a request. The message gives the reason, without the node's
+ * name or address.
  */
 final class NoAnswerException extends RuntimeException {
-    NoAnswerException(String reason, Throwable cause) {
-        super(reason, cause);
+    private final Kind kind;
+
+    enum Kind {
+        UNREACHABLE,
+        TIMEOUT,
+        TLS_REQUIRED,
+        /** The node's version does not support the request. */
+        TOO_OLD,
+        /** The node is starting, or waiting to join a cluster. */
+        NOT_A_MEMBER,
+        WRONG_CLUSTER
     }
 
-    /** Returns the message of a future's unwrapped failure. */
-    static String reasonOf(Throwable failure) {
-        return String.valueOf(unwrap(failure).getMessage());
+    NoAnswerException(Kind kind, String reason) {
+        super(reason);
+        this.kind = kind;
     }
 
-    /** Returns a future's failure, unwrapping a {@link CompletionException}. */
-    static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null
-                ? failure.getCause()
-                : failure;
+    /** Unwraps or classifies the failure of a future. */
+    static NoAnswerException of(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null
+                        ? failure.getCause()
+                        : failure;
+        if (cause instanceof NoAnswerException classified) {
+            return classified;
+        }
+        // Join the lines, and strip the address that Netty appends.
+        String reason =
+                String.valueOf(cause.getMessage())
+                        .replaceAll("\\s*\\R\\s*", " ")
+                        .replaceFirst(": [^ ]*[:/][0-9]+$", "");
+        NoAnswerException unreachable = new NoAnswerException(Kind.UNREACHABLE, reason);
+        unreachable.initCause(cause);
+        return unreachable;
+    }
+
+    /** Classifies a node's refusal of the handshake. */
+    static NoAnswerException ofGreeting(Response greeting) {
+        return TlsRequired.isTlsRefusal(greeting)
+                ? new NoAnswerException(Kind.TLS_REQUIRED, TlsRequired.REASON)
+                : new NoAnswerException(
+                        Kind.UNREACHABLE,
+                        FailureText.of(greeting).replaceAll("\\s*\\R\\s*", " ").strip());
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    String reason() {
+        return String.valueOf(getMessage());
     }
 }

@@ -123,7 +123,15 @@ sealed interface NodeAnswer {
     }
 
     /** A node that left a request unanswered, or did not respond with a status. */
-    record Down(Endpoint endpoint, String why) implements NodeAnswer {
+    record Down(Endpoint endpoint, NoAnswerException.Kind kind, String why) implements NodeAnswer {
+        Down(Endpoint endpoint, String why) {
+            this(endpoint, NoAnswerException.Kind.UNREACHABLE, why);
+        }
+
+        static Down of(Endpoint endpoint, NoAnswerException failure) {
+            return new Down(endpoint, failure.kind(), failure.reason());
+        }
+
         @Override
         public String name() {
             return endpoint.name();

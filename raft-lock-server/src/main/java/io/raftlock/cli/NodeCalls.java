@@ -1,265 +1,304 @@
 package io.raftlock.cli;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
+import io.netty.channel.EventLoop;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.ImmediateExecutor;
+import io.raftlock.cli.NoAnswerException.Kind;
+import io.raftlock.cli.NodeDialer.Dialed;
+import io.raftlock.connection.ClusterGate;
+import io.raftlock.connection.ClusterPin;
 import io.raftlock.connection.Connection;
-import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Login;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.tls.TlsClient;
-import io.raftlock.tls.TlsFailure;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * Sends requests to nodes. Each request normally gets its own connection, because an older node
- * closes the connection on an unknown request. Connections are reused only for requests to the
- * leader and for {@link Request.Inspection} requests, which are often sent many times in a row.
- * Thread-safe.
+ * Sends requests to nodes, over one connection per node and caller. Owned by its event loop; any
+ * thread may call. If there is no answer, a future fails with a {@link NoAnswerException}, although
+ * the node may have received the request.
  */
 final class NodeCalls implements AutoCloseable {
-    /** The failure reason for a node whose version does not support the request. */
-    static final String TOO_OLD = "runs an older version";
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCalls.class);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
-
-    private final EventLoopGroup eventLoop = new NioEventLoopGroup(1);
-    private final @Nullable Login login;
-    private final @Nullable TlsClient tls;
-    private final boolean isTlsOptional;
-    private final boolean hasCertificate;
-    private final Map<HostPort, Connection> idleConnections = new ConcurrentHashMap<>();
-
-    /**
-     * The timeouts of a call.
-     *
-     * @param greeting the limit for connecting and receiving the node's {@link Response.Welcome};
-     *     the request is sent only afterwards
-     * @param total the limit for the whole call
-     */
-    record Timeouts(Duration greeting, Duration total) {
-        static Timeouts of(Duration total) {
-            return new Timeouts(total, total);
-        }
-    }
-
-    /** Creates an instance that connects anonymously and without TLS. */
-    NodeCalls() {
-        this(null, null, false, false);
-    }
+    private final EventLoop loop = new NioEventLoopGroup(1).next();
+    private final Settings settings;
+    private final NodeDialer dialer;
+    private final ClusterPin pin;
+    private final ClusterGate<HostPort> gate;
+    private final Map<Key, CompletableFuture<Dialed>> connections = new HashMap<>();
+    private volatile List<HostPort> endpoints = List.of();
 
     /**
-     * Creates an instance with the given credentials and TLS settings.
+     * How to connect.
      *
-     * @param login null to connect without a login
      * @param tls null to connect in plaintext
      * @param isTlsOptional whether to fall back to plaintext for nodes without TLS
      * @param hasCertificate whether the TLS client presents a certificate
+     * @param cluster the name or id of the expected cluster, or empty
+     * @param timeout replaces the default timeouts of all calls, unless it is null
      */
-    NodeCalls(
+    record Settings(
             @Nullable Login login,
             @Nullable TlsClient tls,
             boolean isTlsOptional,
-            boolean hasCertificate) {
-        this.hasCertificate = hasCertificate;
-        this.login = login;
-        this.tls = tls;
-        this.isTlsOptional = isTlsOptional;
+            boolean hasCertificate,
+            String cluster,
+            @Nullable Duration timeout) {}
+
+    /** The default limits for connecting to a node, and then for its response. */
+    record Timeouts(Duration greeting, Duration response) {
+        static Timeouts of(Duration each) {
+            return new Timeouts(each, each);
+        }
+    }
+
+    private record Key(HostPort address, @Nullable Login login) {}
+
+    /** Creates an instance that connects anonymously and without TLS. */
+    NodeCalls() {
+        this(new Settings(null, null, false, false, "", null));
+    }
+
+    NodeCalls(Settings settings) {
+        this.settings = settings;
+        dialer = new NodeDialer(loop, settings.tls(), settings.isTlsOptional());
+        pin = new ClusterPin(settings.cluster(), LOG::warn);
+        gate = new ClusterGate<>(pin, new Probes(), () -> true);
     }
 
     @Nullable Login login() {
-        return login;
+        return settings.login();
     }
 
     boolean hasCredentials() {
-        return login != null || hasCertificate;
+        return login() != null || settings.hasCertificate();
+    }
+
+    /** Sets the addresses whose majority decides which cluster {@link #send} talks to. */
+    void chooseClusterAmong(List<HostPort> addresses) {
+        endpoints = addresses;
+    }
+
+    /** Sends a request, provided that the node is a member of the chosen cluster. */
+    CompletableFuture<Response> send(HostPort node, Request request, Timeouts timeouts) {
+        return call(
+                new Key(node, login()),
+                timeouts.greeting(),
+                dialed ->
+                        admit(node, dialed, timeouts.greeting())
+                                .thenCompose(
+                                        greeting ->
+                                                askIfWelcome(
+                                                        dialed,
+                                                        greeting,
+                                                        request,
+                                                        timeouts.response()))
+                                .whenComplete(
+                                        (answer, failure) -> {
+                                            // Behind a load balancer, only a new connection can
+                                            // reach another node.
+                                            if (answer instanceof Response.NotLeader
+                                                    || answer instanceof Response.Refused
+                                                    || answer instanceof Response.Unknown) {
+                                                dialed.connection().close();
+                                            }
+                                        }));
     }
 
     /**
-     * Sends a request. If there is no answer, the future fails with a {@link NoAnswerException}.
-     * The node may have received the request even so.
+     * Sends a request that has no secret, without logging in. It chooses no cluster, so that the
+     * caller can report nodes that disagree or have not joined.
      */
-    CompletableFuture<Response> send(HostPort node, Request request, Duration timeout) {
-        return send(node, request, Timeouts.of(timeout), request instanceof Request.Inspection);
+    CompletableFuture<Response> query(HostPort node, Request request, Duration timeout) {
+        return call(
+                new Key(node, null),
+                timeout,
+                dialed -> ask(requireNotForeign(dialed), request, timeout));
     }
 
     /**
-     * Like {@link #send}, but keeps the connection for reuse if the node serves the request. If the
-     * address belongs to a load balancer, a new connection might reach a node other than the
-     * leader.
-     */
-    CompletableFuture<Response> sendToLeader(HostPort node, Request request, Timeouts timeouts) {
-        return send(node, request, timeouts, /* reusesConnection= */ true);
-    }
-
-    /**
-     * Connects to the node, and tests the connection with a status request. Returns the connection,
-     * which the caller must close, or empty if the request fails.
+     * Returns a separate connection for queries, which the caller must close, or empty on a
+     * failure.
      */
     Optional<Connection> connect(HostPort node, Duration timeout) {
-        return send(node, new Request.Status(), Timeouts.of(timeout), /* reusesConnection= */ true)
-                .handle((answer, failure) -> Optional.ofNullable(idleConnections.remove(node)))
+        return onLoop(
+                        () ->
+                                dialer.dial(node, null, limit(timeout))
+                                        .thenApply(this::requireNotForeign))
+                .handle((dialed, failure) -> Optional.ofNullable(dialed).map(Dialed::connection))
                 .join();
     }
 
-    private CompletableFuture<Response> send(
-            HostPort node, Request request, Timeouts timeouts, boolean reusesConnection) {
-        // A node without TLS closes the connection during the TLS handshake. If TLS is optional,
-        // retry in plaintext.
-        return send(node, request, timeouts, reusesConnection, tls)
-                .exceptionallyCompose(
-                        failure ->
-                                isTlsOptional && TlsFailure.isClosed(failure)
-                                        ? send(node, request, timeouts, reusesConnection, null)
-                                        : CompletableFuture.failedFuture(failure))
-                .exceptionally(
-                        failure -> {
-                            throw new NoAnswerException(
-                                    failureReason(failure, timeouts.total()), failure);
-                        });
+    /**
+     * Closes the connections to nodes that had not joined a cluster, so that they are identified
+     * again.
+     */
+    void forgetNonMembers() {
+        loop.execute(
+                () ->
+                        connections.values().stream()
+                                .filter(each -> each.isDone() && isUsable(each))
+                                .map(CompletableFuture::join)
+                                .filter(dialed -> !dialed.node().cluster().isMember())
+                                .toList()
+                                .forEach(dialed -> dialed.connection().close()));
     }
 
-    private CompletableFuture<Response> send(
-            HostPort node,
-            Request request,
-            Timeouts timeouts,
-            boolean reusesConnection,
-            @Nullable TlsClient tlsClient) {
-        Connection idleConnection = reusesConnection ? idleConnections.remove(node) : null;
-        Connection connection =
-                idleConnection != null && idleConnection.isOpen()
-                        ? idleConnection
-                        : newConnection();
-        CompletableFuture<Response> response =
-                connection == idleConnection
-                        ? ask(connection, request)
-                        : open(connection, node, tlsClient, timeouts)
+    private CompletableFuture<Response> call(
+            Key key,
+            Duration connectTimeout,
+            Function<Dialed, CompletableFuture<Response>> exchange) {
+        return onLoop(
+                () ->
+                        connection(key, connectTimeout)
                                 .thenCompose(
-                                        greeting ->
-                                                askIfHandshakeSucceeded(
-                                                        connection, greeting, request));
-        return response.orTimeout(timeouts.total().toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete(
-                        (answer, failure) -> {
-                            boolean isReusable =
-                                    reusesConnection
-                                            && failure == null
-                                            && !(answer instanceof Response.Refused)
-                                            && !(answer instanceof Response.NotLeader)
-                                            && !(answer instanceof Response.Unknown);
-                            if (!isReusable
-                                    || idleConnections.putIfAbsent(node, connection) != null) {
-                                connection.close();
-                            }
-                        });
+                                        dialed ->
+                                                exchange.apply(dialed)
+                                                        .whenComplete(
+                                                                (answer, failure) ->
+                                                                        closeIfFailed(
+                                                                                dialed, failure))));
     }
 
-    private static CompletableFuture<Response> open(
-            Connection connection,
-            HostPort node,
-            @Nullable TlsClient tlsClient,
-            Timeouts timeouts) {
-        return connection
-                .open(
-                        bootstrap(node),
-                        channel -> addTlsHandler(channel, tlsClient, node, timeouts.total()))
-                .copy()
-                .orTimeout(timeouts.greeting().toMillis(), TimeUnit.MILLISECONDS)
+    private static void closeIfFailed(Dialed dialed, @Nullable Throwable failure) {
+        if (failure != null && NoAnswerException.of(failure).kind() != Kind.TOO_OLD) {
+            dialed.connection()
+                    .close(new IOException(NoAnswerException.of(failure).reason(), failure));
+        }
+    }
+
+    private <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> task) {
+        return CompletableFuture.supplyAsync(task, loop)
+                .thenCompose(Function.identity())
                 .exceptionallyCompose(
-                        failure ->
-                                failure instanceof TimeoutException
-                                        ? failedFuture(timeoutMessage(timeouts.greeting()))
-                                        : CompletableFuture.failedFuture(failure));
+                        failure -> CompletableFuture.failedFuture(NoAnswerException.of(failure)));
     }
 
-    private Connection newConnection() {
-        Request.Hello hello =
-                new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION, login);
-        return new Connection(eventLoop.next(), hello, push -> {});
+    private CompletableFuture<Dialed> connection(Key key, Duration timeout) {
+        return connections.compute(
+                key,
+                (same, existing) ->
+                        existing != null && isUsable(existing)
+                                ? existing
+                                : dialer.dial(key.address(), key.login(), limit(timeout)));
     }
 
-    private static Bootstrap bootstrap(HostPort node) {
-        return new Bootstrap()
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-                .remoteAddress(node.unresolved());
+    private static boolean isUsable(CompletableFuture<Dialed> dialed) {
+        return !dialed.isDone()
+                || (!dialed.isCompletedExceptionally() && dialed.join().connection().isOpen());
     }
 
-    private static void addTlsHandler(
-            Channel channel,
-            @Nullable TlsClient tlsClient,
-            HostPort node,
-            Duration handshakeTimeout) {
-        if (tlsClient != null) {
-            String host = node.unresolved().getHostString();
-            channel.pipeline()
-                    .addLast(
-                            tlsClient.handler(
-                                    channel.alloc(),
-                                    host,
-                                    node.port(),
-                                    ImmediateExecutor.INSTANCE,
-                                    handshakeTimeout));
+    private Dialed requireNotForeign(Dialed dialed) {
+        Optional<String> mismatch = pin.mismatch(dialed.node().cluster());
+        if (mismatch.isPresent()) {
+            dialed.connection().close();
+            throw new NoAnswerException(Kind.WRONG_CLUSTER, mismatch.get());
         }
+        return dialed;
     }
 
-    private static CompletableFuture<Response> askIfHandshakeSucceeded(
-            Connection connection, Response greeting, Request request) {
+    /** Checks the node's cluster, logs in, and returns the node's greeting. */
+    private CompletableFuture<Response> admit(HostPort address, Dialed dialed, Duration timeout) {
+        CompletableFuture<Optional<String>> verdict = new CompletableFuture<>();
+        gate.judge(address, dialed.node(), verdict::complete);
+        return verdict.thenCompose(
+                objection -> {
+                    if (objection.isPresent()) {
+                        throw new NoAnswerException(
+                                dialed.node().cluster().isMember()
+                                        ? Kind.WRONG_CLUSTER
+                                        : Kind.NOT_A_MEMBER,
+                                objection.get());
+                    }
+                    dialed.connection().accept();
+                    return dialer.within(limit(timeout), dialed.connection().greeting().copy());
+                });
+    }
+
+    private CompletableFuture<Response> askIfWelcome(
+            Dialed dialed, Response greeting, Request request, Duration timeout) {
         if (greeting instanceof Response.Welcome) {
-            return ask(connection, request);
+            return ask(dialed, request, timeout);
         }
-        if (greeting instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED) {
-            return CompletableFuture.completedFuture(greeting);
-        }
-        return failedFuture(
-                TlsRequired.isTlsRefusal(greeting) ? TlsRequired.REASON : FailureText.of(greeting));
+        return greeting instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED
+                ? CompletableFuture.completedFuture(greeting)
+                : CompletableFuture.failedFuture(NoAnswerException.ofGreeting(greeting));
     }
 
-    private static CompletableFuture<Response> ask(Connection connection, Request request) {
-        return connection.conversation().understands(request)
-                ? connection.ask(request)
-                : failedFuture(TOO_OLD);
+    private CompletableFuture<Response> ask(Dialed dialed, Request request, Duration timeout) {
+        return dialed.connection().conversation().understands(request)
+                ? dialer.within(limit(timeout), dialed.connection().ask(request))
+                : CompletableFuture.failedFuture(
+                        new NoAnswerException(Kind.TOO_OLD, "runs an older version"));
     }
 
-    private static CompletableFuture<Response> failedFuture(String reason) {
-        return CompletableFuture.failedFuture(new IOException(reason.strip()));
-    }
-
-    /** Returns the failure message for a call that timed out. */
-    static String timeoutMessage(Duration timeout) {
-        return "no answer within " + timeout.toMillis() + " ms";
-    }
-
-    private static String failureReason(Throwable failure, Duration timeout) {
-        Throwable cause = NoAnswerException.unwrap(failure);
-        if (cause instanceof TimeoutException) {
-            return timeoutMessage(timeout);
-        }
-        // Join the lines, and strip the address that Netty appends.
-        String message = String.valueOf(cause.getMessage());
-        return message.replaceAll("\\s*\\R\\s*", " ").replaceFirst(": [^ ]*[:/][0-9]+$", "");
+    /** Returns the timeout that the user has set, or else the given default. */
+    Duration limit(Duration defaultTimeout) {
+        return Objects.requireNonNullElse(settings.timeout(), defaultTimeout);
     }
 
     @Override
     public void close() {
-        eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1_000);
+        dialer.close();
+        loop.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1_000);
+    }
+
+    /** Identifies nodes over the connections that later requests will use. */
+    private final class Probes implements ClusterGate.Network<HostPort> {
+        @Override
+        public Runnable schedule(Runnable task, long delayNanos) {
+            return dialer.schedule(task, delayNanos);
+        }
+
+        @Override
+        public List<HostPort> knownAddresses() {
+            return endpoints;
+        }
+
+        @Override
+        public boolean isConfigured(HostPort address) {
+            return endpoints.contains(address);
+        }
+
+        @Override
+        public Runnable probe(
+                HostPort address, boolean mayReuse, ClusterGate.ProbeListener listener) {
+            CompletableFuture<Dialed> probe =
+                    mayReuse
+                            ? connection(new Key(address, login()), PROBE_TIMEOUT)
+                            : dialer.dial(address, null, limit(PROBE_TIMEOUT));
+            probe.whenCompleteAsync(
+                    (dialed, failure) -> {
+                        if (dialed != null) {
+                            listener.resolved(dialed.hostCount());
+                        }
+                        listener.ended(dialed == null ? null : dialed.node());
+                    },
+                    loop);
+            if (mayReuse) {
+                return () -> {};
+            }
+            probe.thenAccept(dialed -> dialed.connection().close());
+            return () -> probe.cancel(false);
+        }
     }
 }

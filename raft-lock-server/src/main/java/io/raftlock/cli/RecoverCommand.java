@@ -70,7 +70,8 @@ final class RecoverCommand implements Callable<Integer> {
                     new FoundingOptions.SurvivingState(
                             savedState.state(),
                             savedState.state().highestToken(),
-                            savedState.lastWritten());
+                            savedState.lastWritten(),
+                            founder.lineage(savedState.state()));
             // The new cluster's fencing tokens start above this value.
             long epochBase = foundingOptions.epochBase(survivingState);
             long graceMillis = foundingOptions.graceMillis(founder, survivingState);

@@ -43,6 +43,15 @@ final class RestartWatch {
     }
 
     boolean hasRestarted() {
+        if (initialObservation
+                .filter(
+                        old ->
+                                old.startMillis().isPresent()
+                                        && queryStartTime(old.connection())
+                                                .equals(initialObservation))
+                .isPresent()) {
+            return false;
+        }
         // Check the old connection before opening a new one. A response proves a restart only if
         // the old connection had already closed.
         boolean isOldConnectionClosed =

@@ -7,6 +7,7 @@ import io.raftlock.server.backup.Founder;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.membership.Lineage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,13 @@ final class RestoreCommand implements Callable<Integer> {
             Backup backup = read(config);
             FoundingOptions.SurvivingState survivingState =
                     new FoundingOptions.SurvivingState(
-                            backup.state(), backup.highestToken(), backup.taken());
+                            backup.state(),
+                            backup.highestToken(),
+                            backup.taken(),
+                            // A test restore must not attract the clients of the original.
+                            ignoresBackupMembers
+                                    ? Lineage.NONE
+                                    : Lineage.of(backup.state().membership()));
             // The new cluster's fencing tokens start above this value.
             long epochBase = foundingOptions.epochBase(survivingState);
             try (Founder founder = Founder.open(nodeConfig)) {

@@ -22,13 +22,6 @@ final class StatusProbe implements AutoCloseable {
 
     private final NodeCalls calls;
 
-    /**
-     * Whether this program's network and TLS code is known to be loaded, because a round of queries
-     * has finished or a node has responded promptly. Written by both the calling thread and the
-     * event loop.
-     */
-    private volatile boolean isWarm;
-
     /** Creates a probe that takes ownership of {@code calls}. */
     StatusProbe(NodeCalls calls) {
         this.calls = calls;
@@ -36,15 +29,17 @@ final class StatusProbe implements AutoCloseable {
 
     /**
      * Queries the nodes, and then any other members that they report, because the caller's list may
-     * be out of date. Each request times out after two seconds.
+     * be out of date. Each request times out after two seconds by default.
      *
      * @throws CommandException if no node responds, and one of them requires TLS
      */
     StatusReport ask(List<Endpoint> endpoints) {
-        StatusReport report = askWithStartupRetry(endpoints);
+        calls.forgetNonMembers();
+        StatusReport report = new StatusReport(askAll(endpoints));
         if (report.nodeStatuses().isEmpty()) {
             for (NodeAnswer node : report.answers()) {
-                if (node instanceof NodeAnswer.Down down && down.why().equals(TlsRequired.REASON)) {
+                if (node instanceof NodeAnswer.Down down
+                        && down.kind() == NoAnswerException.Kind.TLS_REQUIRED) {
                     throw TlsRequired.errorFor(down.endpoint().address());
                 }
             }
@@ -55,19 +50,6 @@ final class StatusProbe implements AutoCloseable {
             unqueriedEndpoints = report.unqueriedEndpoints();
         }
         return report.withoutFormerMembers();
-    }
-
-    /**
-     * Queries the nodes, retrying once if one times out before the probe is warm. On a busy
-     * machine, loading this program's network and TLS code can use up the timeout, which must not
-     * be mistaken for an outage.
-     */
-    private StatusReport askWithStartupRetry(List<Endpoint> endpoints) {
-        StatusReport report = new StatusReport(askAll(endpoints));
-        boolean shouldRetry =
-                !isWarm && report.answers().stream().anyMatch(StatusProbe::hasTimedOut);
-        isWarm = true;
-        return shouldRetry ? new StatusReport(askAll(endpoints)) : report;
     }
 
     /** Returns the warnings of nodes that are open to untrusted access, by node id. */
@@ -91,11 +73,6 @@ final class StatusProbe implements AutoCloseable {
         return calls;
     }
 
-    private static boolean hasTimedOut(NodeAnswer node) {
-        return node instanceof NodeAnswer.Down down
-                && down.why().equals(NodeCalls.timeoutMessage(TIMEOUT));
-    }
-
     private List<NodeAnswer> askAll(List<Endpoint> endpoints) {
         List<CompletableFuture<NodeAnswer>> pendingAnswers =
                 endpoints.stream().map(this::ask).toList();
@@ -103,7 +80,7 @@ final class StatusProbe implements AutoCloseable {
     }
 
     private CompletableFuture<NodeAnswer> ask(Endpoint endpoint) {
-        CompletableFuture<Response> status = askStatus(endpoint);
+        CompletableFuture<Response> status = send(endpoint, new Request.Status());
         // A stalled disk can block the Members request. Its failure is therefore ignored, so that a
         // timeout does not hide the node's other responses.
         CompletableFuture<Optional<Members>> members =
@@ -132,27 +109,14 @@ final class StatusProbe implements AutoCloseable {
                                         : new NodeAnswer.Down(
                                                 endpoint, FailureText.of(status.join())))
                 .exceptionally(
-                        failure ->
-                                new NodeAnswer.Down(endpoint, NoAnswerException.reasonOf(failure)));
-    }
-
-    private CompletableFuture<Response> askStatus(Endpoint endpoint) {
-        CompletableFuture<Response> status = send(endpoint, new Request.Status());
-        long sentNanos = System.nanoTime();
-        return status.thenApply(
-                response -> {
-                    if (System.nanoTime() - sentNanos < TIMEOUT.toNanos() / 2) {
-                        isWarm = true;
-                    }
-                    return response;
-                });
+                        failure -> NodeAnswer.Down.of(endpoint, NoAnswerException.of(failure)));
     }
 
     /**
-     * Sends a request once {@code status} has arrived, so that its TLS handshake does not delay the
-     * status request. The result is empty if the node does not support the request. If two attempts
-     * get no response, the future fails instead, because an empty result would make a slow node
-     * look as if it ran an older version, and its health would not be checked.
+     * Sends a request once {@code status} has arrived. The result is empty if the node does not
+     * support the request. If two attempts get no response, the future fails instead, because an
+     * empty result would make a slow node look as if it ran an older version, and its health would
+     * not be checked.
      */
     private <T extends Response> CompletableFuture<Optional<T>> askDetail(
             CompletableFuture<Response> status,
@@ -183,13 +147,14 @@ final class StatusProbe implements AutoCloseable {
                                         .map(expected::cast))
                 .exceptionallyCompose(
                         failure ->
-                                NoAnswerException.reasonOf(failure).equals(NodeCalls.TOO_OLD)
+                                NoAnswerException.of(failure).kind()
+                                                == NoAnswerException.Kind.TOO_OLD
                                         ? CompletableFuture.completedFuture(Optional.empty())
                                         : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<Response> send(Endpoint endpoint, Request request) {
-        return calls.send(endpoint.address(), request, TIMEOUT);
+        return calls.query(endpoint.address(), request, TIMEOUT);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftlock.server;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.server.config.DurationText;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
@@ -16,6 +17,7 @@ import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.net.NodeFacts;
+import io.raftlock.server.raft.membership.Lineage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     private final NodeConfig nodeConfig;
     private final ServerConfig config;
     private final ReplicatedLog log;
+    private final Supplier<Optional<Lineage>> lineage;
     private final long startedEpochMillis = System.currentTimeMillis();
 
     /** Owned by the {@link #statusExecutor} thread. */
@@ -53,7 +56,8 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
      */
     private final ThreadPoolExecutor membersExecutor = newSingleThreadExecutor("members");
 
-    NodeDescription(NodeConfig nodeConfig, ReplicatedLog log) {
+    NodeDescription(NodeConfig nodeConfig, ReplicatedLog log, Supplier<Optional<Lineage>> lineage) {
+        this.lineage = lineage;
         this.nodeConfig = nodeConfig;
         this.config = nodeConfig.server();
         this.log = log;
@@ -79,6 +83,19 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     @Override
     public Response welcome(int version) {
         return new Response.Welcome(version, config.nodeId());
+    }
+
+    @Override
+    public ClusterIdentity identity() {
+        Optional<Lineage> ofMember = lineage.get();
+        Lineage known = ofMember.orElse(Lineage.NONE);
+        return new ClusterIdentity(
+                config.cluster(),
+                known.clusterId(),
+                ofMember.isPresent(),
+                ownAddress(),
+                known.disks(),
+                known.predecessors());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftlock.server;
 
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
@@ -23,5 +24,10 @@ record NodeForGateways(ReplicatedLog log, NodeFacts facts, ClientListener client
     @Override
     public ClientPort clientPort() {
         return clients::adopt;
+    }
+
+    @Override
+    public ClusterIdentity identity() {
+        return facts.identity();
     }
 }

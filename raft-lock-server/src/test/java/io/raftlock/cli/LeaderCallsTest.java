@@ -95,7 +95,9 @@ class LeaderCallsTest {
         search.recordNotLeader(search.next(), leader.toString());
         assertThat(search.next()).isEqualTo(leader);
         search.recordNoResponse(
-                leader, "timed out", System.nanoTime() - Duration.ofMinutes(1).toNanos());
+                leader,
+                new NoAnswerException(NoAnswerException.Kind.TIMEOUT, "timed out"),
+                System.nanoTime() - Duration.ofMinutes(1).toNanos());
         search.recordNotLeader(search.next(), leader.toString());
         assertThat(search.next()).isEqualTo(balancer);
     }
@@ -106,10 +108,13 @@ class LeaderCallsTest {
         HostPort balancer = HostPort.parse("balancer:7401");
         LeaderSearch search = new LeaderSearch(List.of(balancer), null);
         search.recordNotLeader(search.next(), unreachable);
-        search.recordNoResponse(search.next(), "Connection refused", System.nanoTime());
+        search.recordNoResponse(
+                search.next(),
+                NoAnswerException.of(new IOException("Connection refused")),
+                System.nanoTime());
         assertThat(search.failureMessage())
                 .startsWith("the leader at " + unreachable + " is unreachable")
-                .contains("session affinity", "balancer:7401 is not the leader");
+                .contains("session affinity", "port-forward", "balancer:7401 is not the leader");
     }
 
     @Test
@@ -145,7 +150,9 @@ class LeaderCallsTest {
                                                 }));
                 LeaderCalls leader =
                         new LeaderCalls(
-                                new NodeCalls(login, null, false, byCertificate),
+                                new NodeCalls(
+                                        new NodeCalls.Settings(
+                                                login, null, false, byCertificate, "", null)),
                                 addressOf(node))) {
             assertThat(leader.ask(READ)).isEqualTo(SERVED);
             assertThat(leader.ask(READ)).isEqualTo(SERVED);

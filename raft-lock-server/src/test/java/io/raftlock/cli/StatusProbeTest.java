@@ -15,9 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -55,21 +54,27 @@ class StatusProbeTest {
     }
 
     @Test
-    void aFirstRoundInWhichAllNodesAreSlowIsRepeated() {
-        Predicate<Request> isDelayed = first(Request.Status.class);
-        try (ScriptedNode tooLate = nodeThatIgnores(first(Request.Status.class));
-                ScriptedNode justInTime =
-                        new ScriptedNode(
-                                request ->
-                                        new CompletableFuture<Optional<Response>>()
-                                                .completeOnTimeout(
-                                                        Optional.of(responseTo(request)),
-                                                        isDelayed.test(request) ? 1_700 : 0,
-                                                        TimeUnit.MILLISECONDS)
-                                                .join())) {
-            assertThat(ask(tooLate, justInTime))
-                    .hasSize(2)
-                    .hasOnlyElementsOfType(NodeAnswer.Up.class);
+    void allRequestsShareOneConnection() {
+        AtomicInteger connections = new AtomicInteger();
+        try (ScriptedNode node =
+                nodeThatIgnores(
+                        request ->
+                                request instanceof Request.Hello
+                                        && connections.incrementAndGet() > 1)) {
+            assertThat(new CapturedProgram().run("status", "--endpoints", node.address())).isZero();
+            assertThat(connections).hasValue(1);
+        }
+    }
+
+    @Test
+    void theTimeoutCanBeSet() {
+        try (ScriptedNode node = nodeThatIgnores(request -> true)) {
+            CapturedProgram program = new CapturedProgram();
+            assertThat(program.run("status", "--endpoints", node.address(), "--timeout", "70ms"))
+                    .isEqualTo(1);
+            assertThat(program.out()).contains("no answer within 70 ms");
+            assertThat(program.run("status", "--endpoints", node.address(), "--timeout", "0s"))
+                    .isEqualTo(2);
         }
     }
 

@@ -7,6 +7,7 @@ import io.raftlock.cli.Machines.Machine;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 import io.raftlock.server.config.HostPort;
 
@@ -148,6 +149,54 @@ class TwoClustersTest {
         n1.kill();
         n2.start();
         assertThat(n2.isRunning()).isFalse();
+    }
+
+    @Test
+    void aRunningClientFollowsARecoveryAndARestoreOnOneNode() throws Exception {
+        Await.until(
+                "the members are recorded", Patience.LONG, () -> n1.run("members", "list") == 0);
+        assertThat(n1.run("backup", backup, "--force")).isZero();
+        try (RaftLockClient running =
+                RaftLockClient.builder().endpoints(n1.client, n2.client, n3.client).build()) {
+            LockGrant first = running.lock("job").acquire();
+            machines.killAll();
+            assertThat(n1.run("recover", "--yes")).isZero();
+            n1.start();
+            LockGrant second = running.lock("job").tryAcquire(Patience.LONG).orElseThrow();
+
+            machines.configured().forEach(Machine::wipe);
+            assertThat(n2.run("restore", backup)).isZero();
+            n2.start();
+            LockGrant third = running.lock("job").tryAcquire(Patience.LONG).orElseThrow();
+
+            assertThat(second.token()).isStrictlyBetween(first.token(), third.token());
+        }
+    }
+
+    @Test
+    void commandsStayWithTheirCluster(@TempDir Path folder) throws Exception {
+        try (LocalCluster foreign = LocalCluster.in(folder).nodes(1).start();
+                RaftLockClient own = client(n1)) {
+            LockGrant unused = own.lock("payout").acquire();
+            String tie = foreign.endpoints()[0] + "," + n1.client;
+            CapturedProgram shell = new CapturedProgram();
+            assertThat(shell.run("locks", "--endpoints", tie + "," + n2.client)).isZero();
+            assertThat(shell.out()).contains("payout");
+            assertThat(shell.run("locks", "--endpoints", tie)).isEqualTo(1);
+            assertThat(shell.err()).contains("different clusters");
+            assertThat(shell.run("status", "--endpoints", tie)).isEqualTo(5);
+
+            shell =
+                    new CapturedProgram()
+                            .with(
+                                    "RAFT_LOCK_CLUSTER",
+                                    n1.cluster().orElseThrow().replace("cluster=", ""));
+            assertThat(shell.run("locks", "--endpoints", tie)).isZero();
+            assertThat(shell.out()).contains("payout");
+            assertThat(shell.run("status", "--endpoints", n1.client, "--cluster", "staging"))
+                    .isEqualTo(1);
+            assertThat(shell.out()).contains("not to the expected \"staging\"");
+        }
     }
 
     @Test

@@ -48,6 +48,9 @@ class UnlistedReleaseTest {
         if (request instanceof Request.Hello) {
             return new Response.Welcome(3, "n1");
         }
+        if (request instanceof Request.DescribeCluster) {
+            return new Response.ClusterView("id", List.of());
+        }
         if (request instanceof Request.InspectLock) {
             long clockMillis = second.incrementAndGet() * 1_000L;
             int count = isHeld() ? 2_001 : 2_000;

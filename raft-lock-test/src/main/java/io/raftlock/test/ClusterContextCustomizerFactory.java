@@ -46,9 +46,14 @@ final class ClusterContextCustomizerFactory implements ContextCustomizerFactory 
                     .registerDisposableBean(NAME, lease.release()::run);
             Map<String, Object> properties =
                     Map.of(
-                            "raft-lock.endpoints", lease.cluster().endpoints(),
-                            "raft-lock.tls.enabled", "false",
-                            "raft-lock.embedded.enabled", "false");
+                            "raft-lock.endpoints",
+                            lease.cluster().endpoints(),
+                            "raft-lock.cluster",
+                            "",
+                            "raft-lock.tls.enabled",
+                            "false",
+                            "raft-lock.embedded.enabled",
+                            "false");
             add(
                     context.getEnvironment().getPropertySources(),
                     new MapPropertySource(NAME, properties));

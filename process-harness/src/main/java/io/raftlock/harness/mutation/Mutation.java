@@ -199,6 +199,9 @@ public enum Mutation {
             "long sinceNanos) {",
             "long sinceNanos) { if (cache.uses().stream().anyMatch(use -> use.number() == recall.number())) return;"),
 
+    THE_CLUSTER_ID_IS_NOT_CHECKED(
+            "connection/ClusterPin", "differ(pinned.id(), cluster.id()) ||", ""),
+
     A_LOCK_IS_HANDED_OFF_BEYOND_ITS_LIMIT(
             "client/internal/base/HandOffLimit", "turns < maxTurns", "turns <= maxTurns"),
     A_LOCK_IS_HANDED_OFF_WITHOUT_A_CONFIRMED_LEASE(

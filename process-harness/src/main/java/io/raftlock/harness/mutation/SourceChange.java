@@ -26,7 +26,8 @@ import javax.tools.ToolProvider;
  * A change to one source file, compiled to take the place of what the build made of it. So a
  * sabotage needs no switch in the product.
  *
- * @param file from the package of the server on, or from "client/" on; without its ending
+ * @param file from the package of the server on, or from "client/" or "connection/" on; without its
+ *     ending
  * @param replacements pairs of a text and its replacement. Each text must occur exactly once,
  *     ignoring whitespace
  */
@@ -87,7 +88,8 @@ public record SourceChange(String file, List<String> replacements) {
     }
 
     private Path path(Path sources) {
-        String folder = file.startsWith("client/") ? CLIENT_FOLDER : "io/raftlock/server/";
+        String folder =
+                file.matches("(client|connection)/.*") ? CLIENT_FOLDER : "io/raftlock/server/";
         return sources.resolve(folder + file + ".java");
     }
 

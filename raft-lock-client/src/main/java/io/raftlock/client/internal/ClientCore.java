@@ -1,6 +1,7 @@
 package io.raftlock.client.internal;
 
 import io.raftlock.client.internal.base.Callbacks;
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.ClientSettings;
@@ -12,10 +13,13 @@ import io.raftlock.client.internal.hold.WatchedHolds;
 import io.raftlock.client.internal.link.Endpoints;
 import io.raftlock.client.internal.locks.Elections;
 import io.raftlock.client.internal.locks.Locks;
+import io.raftlock.connection.ClusterPin;
 
 /** The assembled components of a client. */
 public record ClientCore(
         String name, Locks locks, Queries queries, AcquireRouter router, Shutdown shutdown) {
+    private static final ClientLog LOG = new ClientLog(ClientCore.class);
+
     public static ClientCore create(ClientSettings settings, Platform platform) {
         String name =
                 settings.clientName().isEmpty() ? platform.threadName() : settings.clientName();
@@ -30,7 +34,8 @@ public record ClientCore(
                                 platform.threadName() + "-callback",
                                 settings.callbackExecutor()),
                         settings.metrics().apply(name),
-                        new Endpoints(settings.endpoints(), platform.random()));
+                        new Endpoints(settings.endpoints(), platform.random()),
+                        new ClusterPin(settings.cluster(), warning -> LOG.warn("{}", warning)));
         AcquireRouter router = new AcquireRouter(context);
         WatchedHolds watchedHolds = new WatchedHolds(loop, context.callbacks());
         Calls calls = Calls.of(context, router, watchedHolds);

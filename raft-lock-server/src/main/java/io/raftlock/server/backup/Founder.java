@@ -11,6 +11,7 @@ import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.engine.Engine;
 import io.raftlock.server.raft.membership.Founding;
+import io.raftlock.server.raft.membership.Lineage;
 import io.raftlock.server.raft.storage.FirstFiles;
 import io.raftlock.server.raft.storage.OfflineDirectory;
 import io.raftlock.server.raft.storage.SavedState;
@@ -69,6 +70,18 @@ public final class Founder implements AutoCloseable {
         return directory.hasData();
     }
 
+    /**
+     * Returns what identifies the cluster whose state this node has, as far as that is readable.
+     */
+    public Lineage lineage(Snapshot state) {
+        try {
+            return Lineage.read(config.dataDir(), config.cluster(), config.nodeId());
+        } catch (NodeStartException damaged) {
+            // A damaged membership file must not prevent a recovery.
+            return Lineage.of(state.membership());
+        }
+    }
+
     /** Reads the cluster state stored on this node. */
     public SavedState read() throws NodeStartException {
         return directory.read();
@@ -92,16 +105,19 @@ public final class Founder implements AutoCloseable {
      * Creates the new cluster by writing this node's data directory.
      *
      * @param copy the last known state of the lost cluster
+     * @param predecessor the cluster whose running clients should follow the new one
      * @param epochBase the number above which new tokens and session ids start; see {@link
      *     FirstState#epochBase}
      * @param graceMillis the restore grace period, at least {@link #graceMillis}
      * @return where the previous data was moved, if there was any
      */
-    public Optional<Path> found(Snapshot copy, long epochBase, long graceMillis)
+    public Optional<Path> found(
+            Snapshot copy, Lineage predecessor, long epochBase, long graceMillis)
             throws NodeStartException {
         Member self = member(config.self());
         long tokensAheadOfClock = Math.max(0, epochBase - FirstState.tokensBefore(Instant.now()));
-        Founding founding = Founding.of(self, epochBase, graceMillis, tokensAheadOfClock);
+        Founding founding =
+                Founding.of(self, epochBase, graceMillis, tokensAheadOfClock, predecessor);
         Snapshot initialState =
                 FirstState.of(
                         copy,
@@ -129,6 +145,7 @@ public final class Founder implements AutoCloseable {
             Optional<Path> unused =
                     found(
                             Snapshot.EMPTY,
+                            Lineage.NONE,
                             FirstState.tokensBefore(Instant.now()),
                             /* graceMillis= */ 0);
             return;

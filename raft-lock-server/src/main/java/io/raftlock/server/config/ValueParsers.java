@@ -24,7 +24,7 @@ final class ValueParsers {
     }
 
     static Boolean flag(String text) {
-        if (!text.equals("true") && !text.equals("false")) {
+        if (!text.matches("true|True|TRUE|false|False|FALSE")) {
             throw new IllegalArgumentException(
                     "found \"%s\", expected true or false".formatted(text));
         }

@@ -8,9 +8,9 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalServerChannel;
+import io.raftlock.connection.ClusterPin;
 import io.raftlock.connection.Connection;
 import io.raftlock.protocol.InternalLimits;
-import io.raftlock.protocol.Response;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.tls.TlsLinks;
@@ -18,12 +18,13 @@ import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -33,12 +34,14 @@ import java.util.function.Consumer;
  * cannot gain the node's rights. Owned by the gateway's thread.
  */
 public final class Connector implements GatewayPlatform {
+    private static final Logger LOG = LoggerFactory.getLogger(Connector.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
     private final EventLoop loop;
     private final GatewayNode node;
     private final @Nullable TlsLinks tls;
     private final Bootstrap socketBootstrap;
+    private final ClusterPin cluster = new ClusterPin("", LOG::warn);
     private final LocalAddress inProcessAddress =
             new LocalAddress("raft-lock-" + UUID.randomUUID());
 
@@ -94,6 +97,12 @@ public final class Connector implements GatewayPlatform {
     }
 
     @Override
+    public ClusterPin cluster() {
+        cluster.set(node.identity());
+        return cluster;
+    }
+
+    @Override
     public InternalLimits limits() {
         return InternalLimits.STANDARD;
     }
@@ -143,7 +152,8 @@ public final class Connector implements GatewayPlatform {
                 caller.login(),
                 (hello, pushListener) -> {
                     Connection connection = new Connection(loop, hello, pushListener);
-                    CompletableFuture<Response> unused = connection.open(bootstrap, tlsSetup);
+                    // Not before the link has set up the identity check.
+                    loop.execute(() -> connection.open(bootstrap, tlsSetup));
                     return connection;
                 });
     }

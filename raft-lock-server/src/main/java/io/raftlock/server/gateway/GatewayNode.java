@@ -1,6 +1,7 @@
 package io.raftlock.server.gateway;
 
 import io.netty.channel.Channel;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.server.log.Leadership;
 
 /** What a gateway needs from its node. Called on the gateway's thread; nothing here blocks. */
@@ -12,6 +13,9 @@ public interface GatewayNode {
     String addressOfOther(String memberId);
 
     ClientPort clientPort();
+
+    /** Returns the cluster that this node belongs to. */
+    ClusterIdentity identity();
 
     /** In-process access to the client port. */
     interface ClientPort {

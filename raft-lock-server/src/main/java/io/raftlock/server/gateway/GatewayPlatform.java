@@ -1,5 +1,6 @@
 package io.raftlock.server.gateway;
 
+import io.raftlock.connection.ClusterPin;
 import io.raftlock.protocol.InternalLimits;
 import io.raftlock.server.log.Leadership;
 
@@ -23,6 +24,9 @@ public interface GatewayPlatform {
      * Opens a link to the leader, or returns null if there is no leader or its address is unknown.
      */
     @Nullable Link toLeader(Leadership leadership, GatewayCaller caller);
+
+    /** Returns the gateway's own cluster, to which each link must lead. */
+    ClusterPin cluster();
 
     /** Returns the internal page sizes and caps, such as the number of acquires per keep-alive. */
     InternalLimits limits();

@@ -2,6 +2,7 @@ package io.raftlock.server.gateway;
 
 import io.raftlock.connection.Connection;
 import io.raftlock.connection.Conversation;
+import io.raftlock.connection.IdentifiedNode;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
@@ -47,8 +48,15 @@ public final class Link {
         Request.Hello hello =
                 new Request.Hello(OLDEST_VERSION, ProtocolLimits.NEWEST_VERSION, login);
         connection = dialer.dial(hello, push -> pushListener.accept(trackAttachedSession(push)));
+        connection.identifyFirst(this::judge);
         welcome = withTimeouts(connection.greeting());
         onClose(this::stopIdleTimer);
+    }
+
+    private void judge(IdentifiedNode node) {
+        platform.cluster()
+                .check("node " + node.nodeId(), node.cluster())
+                .ifPresentOrElse(objection -> close(), connection::accept);
     }
 
     /** Sets the listener for pushes: messages that the leader sends without being asked. */

@@ -1,11 +1,13 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolException;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.session.NodeClock;
@@ -43,7 +45,7 @@ public final class ClientConnection {
     /** Called when the caller authenticates or attaches to a session. */
     private final Runnable onIdentified;
 
-    /** Set by the first frame, before any request is routed. */
+    /** Set by the handshake, before any request is routed. */
     private volatile Caller caller = new Caller("", "", "", "");
 
     private volatile int version = ProtocolLimits.VERSION;
@@ -53,6 +55,7 @@ public final class ClientConnection {
 
     private boolean wasActiveSinceIdleCheck;
     private boolean hasReceivedHello;
+    private boolean mayAuthenticate;
     private int requestsReceived;
     private volatile @Nullable Attachment attachment;
     private volatile boolean isClosed;
@@ -210,6 +213,7 @@ public final class ClientConnection {
             refuse(frame, ErrorCode.MALFORMED, "there is no lock group " + frame.group());
         } else {
             router.route(this, frame);
+            mayAuthenticate = false;
         }
     }
 
@@ -235,15 +239,10 @@ public final class ClientConnection {
         int commonVersion = Math.min(hello.maxVersion(), ProtocolLimits.NEWEST_VERSION);
         if (ProtocolLimits.VERSION <= commonVersion && hello.minVersion() <= commonVersion) {
             version = commonVersion;
-            caller = Caller.of(channel.address(), channel.certificateName(), hello.login());
-            if (router.isAuthenticated(caller)) {
-                onIdentified.run();
+            if (version >= Request.Kind.AUTHENTICATE.version()) {
+                announceCluster();
             }
-            Response refusal = router.refusalIfBadCredentials(caller);
-            send(frame.callId(), refusal == null ? router.welcome(version) : refusal);
-            if (refusal != null) {
-                schedule(this::close, CLOSE_DELAY_MILLIS);
-            }
+            greet(frame.callId(), hello.login());
         } else {
             refuse(
                     frame,
@@ -254,6 +253,41 @@ public final class ClientConnection {
                                     ProtocolLimits.NEWEST_VERSION,
                                     hello.minVersion(),
                                     hello.maxVersion()));
+            schedule(this::close, CLOSE_DELAY_MILLIS);
+        }
+    }
+
+    private void announceCluster() {
+        ClusterIdentity identity = router.identity();
+        if (!identity.equals(ClusterIdentity.UNKNOWN)) {
+            add(new ResponseFrame(ResponseFrame.PUSH, identity));
+        }
+    }
+
+    /**
+     * Accepts credentials only directly after Hello, so that all requests of a connection have one
+     * caller.
+     */
+    void authenticate(RequestFrame frame, Login login) {
+        if (mayAuthenticate && version >= Request.Kind.AUTHENTICATE.version()) {
+            greet(frame.callId(), login);
+        } else {
+            refuse(
+                    frame,
+                    ErrorCode.MALFORMED,
+                    "Authenticate must directly follow a Hello without credentials");
+        }
+    }
+
+    private void greet(long callId, @Nullable Login login) {
+        mayAuthenticate = login == null;
+        caller = Caller.of(channel.address(), channel.certificateName(), login);
+        if (router.isAuthenticated(caller)) {
+            onIdentified.run();
+        }
+        Response refusal = router.refusalIfBadCredentials(caller);
+        send(callId, refusal == null ? router.welcome(version) : refusal);
+        if (refusal != null) {
             schedule(this::close, CLOSE_DELAY_MILLIS);
         }
     }

@@ -3,6 +3,7 @@ package io.raftlock.server.net;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.KeyLimits;
 
@@ -14,6 +15,11 @@ public interface NodeFacts {
 
     /** Returns the response to Hello for the negotiated protocol version. */
     Response welcome(int version);
+
+    /** Returns the cluster that this node belongs to. */
+    default ClusterIdentity identity() {
+        return ClusterIdentity.UNKNOWN;
+    }
 
     /** Returns the client address of this node. */
     String ownAddress();

@@ -5,6 +5,7 @@ import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.UserChange;
@@ -115,6 +116,10 @@ public final class RequestRouter {
         return sessions.isOpen(session, presence);
     }
 
+    ClusterIdentity identity() {
+        return facts.identity();
+    }
+
     Response welcome(int version) {
         return facts.welcome(version);
     }
@@ -170,6 +175,8 @@ public final class RequestRouter {
                     connection.send(
                             callId,
                             new Response.Refused(ErrorCode.MALFORMED, "Hello was sent twice"));
+            case AUTHENTICATE ->
+                    connection.authenticate(frame, ((Request.Authenticate) request).login());
             case STATUS -> facts.status(status -> connection.send(callId, status));
             case MEMBERS -> facts.members(members -> connection.send(callId, members));
             case DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER, DESCRIBE_PROGRESS ->

@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftlock.connection.ClusterPin;
 import io.raftlock.connection.Connection;
 import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.gateway.Connector;
@@ -28,6 +31,8 @@ import io.raftlock.server.wire.Sockets;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -197,6 +202,16 @@ class GatewayTest {
         }
 
         @Override
+        public ClusterIdentity identity() {
+            return ClusterIdentity.UNKNOWN;
+        }
+
+        @Override
+        public ClusterPin cluster() {
+            return new ClusterPin("", warning -> {});
+        }
+
+        @Override
         public long nanoTime() {
             return 0;
         }
@@ -228,6 +243,45 @@ class GatewayTest {
             assertThatThrownBy(() -> answer.get(1, TimeUnit.MINUTES))
                     .hasMessageContaining(
                             "the leader n2 at its client address " + silent.address());
+        } finally {
+            Sockets.stop(threads).awaitUninterruptibly();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"own", "foreign"})
+    void onlyALeaderOfTheSameClusterGetsTheCallersSecret(String clusterId) throws Exception {
+        Login login = new Login("billing", "secret");
+        List<Request> received = new CopyOnWriteArrayList<>();
+        EventLoopGroup threads = Sockets.loops(1, "gateway-test");
+        try (ScriptedNode leader =
+                new ScriptedNode(
+                        request -> {
+                            received.add(request);
+                            return Optional.of(
+                                    request instanceof Request.Hello
+                                            ? new Response.Welcome(4, "n2")
+                                            : new Response.ClusterView(clusterId, List.of()));
+                        })) {
+            EventLoop loop = threads.next();
+            Connector connector = new Connector(loop, new Follower(leader.address()), null);
+            Response greeting =
+                    loop.submit(
+                                    () ->
+                                            connector
+                                                    .toNode(
+                                                            leader.address(),
+                                                            new HttpCaller(
+                                                                    "127.0.0.1", "", login, ""))
+                                                    .welcome())
+                            .get()
+                            .get();
+
+            assertThat(greeting instanceof Response.Welcome).isEqualTo(clusterId.equals("own"));
+            assertThat(
+                            received.contains(
+                                    new Request.Hello(2, ProtocolLimits.NEWEST_VERSION, login)))
+                    .isEqualTo(clusterId.equals("own"));
         } finally {
             Sockets.stop(threads).awaitUninterruptibly();
         }

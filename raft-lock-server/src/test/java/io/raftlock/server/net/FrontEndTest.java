@@ -10,6 +10,7 @@ import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -51,12 +52,12 @@ class FrontEndTest {
 
     @Test
     void aClientOfAnotherVersionIsToldWhichOneIsSpoken() {
-        Response answer = new TestClient(frontEnd).ask(new Request.Hello(5, 6));
+        Response answer = new TestClient(frontEnd).ask(new Request.Hello(6, 7));
         assertThat(answer)
                 .isEqualTo(
                         new Response.Refused(
                                 ErrorCode.UNSUPPORTED_VERSION,
-                                "this node speaks protocol versions 1 to 4, the client 5 to 6"));
+                                "this node speaks protocol versions 1 to 5, the client 6 to 7"));
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(0, 0)))
                 .isInstanceOf(Response.Refused.class);
     }
@@ -66,7 +67,7 @@ class FrontEndTest {
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(1, 1)))
                 .isEqualTo(new Response.Welcome(1, "n1"));
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(1, 9)))
-                .isEqualTo(new Response.Welcome(4, "n1"));
+                .isEqualTo(new Response.Welcome(5, "n1"));
     }
 
     @Test
@@ -399,5 +400,23 @@ class FrontEndTest {
     private static Request acquire(SessionId session, long number, boolean queue) {
         return new Request.Acquire(
                 session, number, number - 1, queue, new LockRequest(ORDERS, 1, 0, ""));
+    }
+
+    @Test
+    void credentialsAreAcceptedOnlyDirectlyAfterAnAnonymousHello() {
+        Login login = new Login("billing", "secret");
+        Request authenticate = new Request.Authenticate(login);
+        TestClient inTime = new TestClient(frontEnd);
+        inTime.ask(new Request.Hello(1, 5));
+        assertThat(inTime.ask(authenticate)).isEqualTo(new Response.Welcome(5, "n1"));
+
+        TestClient late = new TestClient(frontEnd);
+        late.ask(new Request.Hello(1, 5));
+        late.ask(new Request.DescribeExposure());
+        TestClient loggedIn = new TestClient(frontEnd);
+        loggedIn.ask(new Request.Hello(1, 5, login));
+        for (TestClient each : List.of(inTime, late, loggedIn)) {
+            assertThat(each.ask(authenticate)).isInstanceOf(Response.Refused.class);
+        }
     }
 }

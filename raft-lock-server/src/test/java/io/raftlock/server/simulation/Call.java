@@ -250,7 +250,10 @@ final class Call {
 
     private void checkOnTime() {
         if (longest != null) {
-            Duration limit = longest.isZero() ? program.requestTimeout : longest.plus(GRACE);
+            Duration limit =
+                    longest.isZero()
+                            ? program.requestTimeout
+                            : longest.plus(GRACE).plus(program.startupAllowance(beganNanos));
             program.checkOnTime(beganNanos, limit, "a timed try");
         }
     }

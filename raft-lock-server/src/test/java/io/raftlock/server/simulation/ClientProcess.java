@@ -21,6 +21,9 @@ final class ClientProcess implements Loop {
     /** Runs callbacks, and wakes the threads. */
     final Lane application;
 
+    /** Whether it has chosen its cluster, or is part of it. */
+    boolean knowsCluster;
+
     private final World world;
     private final SimNetwork network;
     private final DriftingClock clock;

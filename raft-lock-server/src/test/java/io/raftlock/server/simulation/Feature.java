@@ -57,6 +57,8 @@ enum Feature {
     USER_WITHDRAWN,
     GRANT_AFTER_RESTORE,
     CLIENT_ERROR,
+    FOREIGN_NODE,
+    OLD_FOREIGN_NODE,
 
     // Gateways
     HTTP_GRANT,

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 final class MutatedServer extends ReloadingLoader {
 
     private MutatedServer(Map<String, byte[]> changed) {
-        super("io[.]raftlock[.](server|client)[.].*", changed, UnaryOperator.identity());
+        super("io[.]raftlock[.](server|client|connection)[.].*", changed, UnaryOperator.identity());
     }
 
     static MutatedServer with(List<SourceChange> changes) throws IOException {

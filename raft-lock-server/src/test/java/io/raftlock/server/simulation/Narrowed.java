@@ -20,6 +20,7 @@ import io.raftlock.server.simulation.Schedule.Workload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Schedules in which a certain kind of bug shows soon, where in any schedule it would be rare. Each
@@ -71,6 +72,9 @@ enum Narrowed {
             Workload.THREADS,
             3,
             Collections.nCopies(6, fault(REFUSE, 300, 150)).toArray(Fault[]::new)),
+
+    /** Clients search for their leader, and one endpoint leads to another cluster. */
+    FOREIGN_NODE(Workload.MUTEXES, 3, fault(Fault.Kind.BLACKOUT, 2_000, 1_000)),
 
     PAUSES(Workload.MUTEXES, 3, fault(PAUSE, 2_000, 2_000)),
 
@@ -138,7 +142,14 @@ enum Narrowed {
                 faults.add(new Fault(fault.kind(), fault.afterMillis(), target, fault.millis()));
             }
         }
-        return new Schedule(seed, 3, 4, locks, workload, faults);
+        return new Schedule(
+                seed,
+                3,
+                4,
+                locks,
+                workload,
+                faults,
+                this == FOREIGN_NODE ? Set.of(Schedule.Trait.FOREIGN_NODE) : Set.of());
     }
 
     /** Returns the schedules in which that bug shows soonest. */
@@ -194,6 +205,7 @@ enum Narrowed {
                     MANY_LEADERS;
             case A_RESTORED_CLUSTER_SERVES_AT_ONCE, TOKENS_AFTER_A_RESTORE_START_ABOVE_THE_COPY ->
                     REFOUNDED;
+            case THE_CLUSTER_ID_IS_NOT_CHECKED -> FOREIGN_NODE;
             default -> MUTEXES;
         };
     }

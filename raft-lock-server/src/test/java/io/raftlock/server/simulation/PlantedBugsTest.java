@@ -7,7 +7,6 @@ import io.raftlock.server.Effort;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.EnumSet;
@@ -19,11 +18,12 @@ class PlantedBugsTest {
     private static final int SCHEDULES = 10_000;
 
     /**
-     * The bugs that CI searches for: retries, sessions, snapshots, restores, exclusion, leases and
-     * tokens.
+     * The bugs that CI searches for: foreign nodes, retries, sessions, snapshots, restores,
+     * exclusion, leases and tokens.
      */
     static Set<Mutation> sample() {
         return EnumSet.of(
+                Mutation.THE_CLUSTER_ID_IS_NOT_CHECKED,
                 Mutation.REQUESTS_ARE_NOT_REMEMBERED,
                 Mutation.KEEP_ALIVES_ARE_CONFIRMED_WITHOUT_A_MAJORITY,
                 Mutation.A_SNAPSHOT_FORGETS_WHO_WAITS,
@@ -63,10 +63,25 @@ class PlantedBugsTest {
 
     /** What finds the bugs finds nothing in the same schedules without them. */
     @ParameterizedTest
-    @EnumSource(Narrowed.class)
+    @MethodSource("schedulesOfSample")
     void withoutABugNothingIsFound(Narrowed schedules) {
         for (int seed = 1; seed <= Effort.scale(15); seed++) {
             assertThat(Simulation.run(schedules.schedule(seed)).grants()).isNotNegative();
         }
+    }
+
+    static Set<Narrowed> schedulesOfSample() {
+        return EnumSet.copyOf(sample().stream().map(Narrowed::bestFor).toList());
+    }
+
+    static Set<Narrowed> otherSchedules() {
+        return EnumSet.complementOf(EnumSet.copyOf(schedulesOfSample()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("otherSchedules")
+    @Tag("long")
+    void norIsAnythingFoundInTheOtherSchedules(Narrowed schedules) {
+        withoutABugNothingIsFound(schedules);
     }
 }

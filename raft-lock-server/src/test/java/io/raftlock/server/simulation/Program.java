@@ -24,6 +24,7 @@ final class Program {
     /** What the scheduling of its threads may add to the time of a call. */
     private static final Duration LATE_WAKE_UPS = Duration.ofMillis(100);
 
+    private static final Duration STARTUP_ALLOWANCE = Duration.ofSeconds(3);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
 
     final World world;
@@ -38,6 +39,7 @@ final class Program {
     /** Whether it says so little that its session lives by keep-alives. */
     private final boolean isQuiet;
 
+    private long startupEndNanos;
     private int callers;
     private boolean isFinishing;
     private boolean isClosing;
@@ -60,6 +62,7 @@ final class Program {
         RaftLockClient.Builder builder =
                 RaftLockClient.builder()
                         .endpoints(endpoints)
+                        .cluster(SimCluster.NAME)
                         .clientName("sim-" + chance.between(0, 1))
                         // No longer than the shortest grace period of a restored cluster.
                         .sessionTtl(chance.duration(600, chance.percent(50) ? 2_000 : 10_000))
@@ -217,6 +220,17 @@ final class Program {
     }
 
     // -- what the API promises
+
+    /** Returns how much longer than usual a timed try may take, because the client is new. */
+    Duration startupAllowance(long beganNanos) {
+        // The allowance began with the first acquire, and so before the end of any try.
+        if (startupEndNanos == 0) {
+            startupEndNanos =
+                    Math.max(world.timeline.nowNanos(), process.pausedUntilNanos())
+                            + process.trueNanos(STARTUP_ALLOWANCE);
+        }
+        return beganNanos < startupEndNanos ? STARTUP_ALLOWANCE : Duration.ZERO;
+    }
 
     void checkOnTime(long beganNanos, Duration limit, String what) {
         long tookNanos =

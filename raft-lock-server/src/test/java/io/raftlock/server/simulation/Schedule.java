@@ -34,6 +34,8 @@ record Schedule(
         GATEWAYS,
         /** Now and then, an Error is thrown somewhere on a client's loop. */
         CLIENT_ERRORS,
+        /** One endpoint leads to another cluster. */
+        FOREIGN_NODE,
         /** Frames and entries are never late by chance, so that delays can be judged. */
         PUNCTUAL
     }
@@ -50,7 +52,9 @@ record Schedule(
     static Schedule withTraits(long seed) {
         Schedule plain = of(seed);
         Chance chance = new Chance(~seed);
-        Set<Trait> traits = EnumSet.of(Trait.TINY_LIMITS, Trait.GATEWAYS, Trait.CLIENT_ERRORS);
+        Set<Trait> traits =
+                EnumSet.of(
+                        Trait.TINY_LIMITS, Trait.GATEWAYS, Trait.CLIENT_ERRORS, Trait.FOREIGN_NODE);
         traits.removeIf(trait -> chance.percent(70));
         return new Schedule(
                 plain.seed,

@@ -3,6 +3,7 @@ package io.raftlock.server.simulation;
 import static io.raftlock.server.simulation.Violation.require;
 
 import io.raftlock.protocol.InternalLimits;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.backup.BackupException;
 import io.raftlock.server.backup.FirstState;
@@ -31,6 +32,8 @@ final class SimCluster {
     /** As whom all clients ask, once there is such a user. */
     static final String USER = "sim";
 
+    static final String NAME = "production";
+
     /** Until what was proposed in vain is proposed again, and some ticks. */
     private static final long BEGINNING_MILLIS = 1_300;
 
@@ -57,6 +60,7 @@ final class SimCluster {
 
     private Snapshot backup = Snapshot.EMPTY;
     private long refoundedAtNanos;
+    private final List<String> formerIds = new ArrayList<>();
 
     /** How long leaders have worked undisturbed, and how often that began anew. */
     private long ledMillis;
@@ -89,6 +93,14 @@ final class SimCluster {
 
     String[] addresses() {
         return nodes.stream().map(node -> node.address).toArray(String[]::new);
+    }
+
+    ClusterIdentity identityAt(String address) {
+        return new ClusterIdentity(NAME, id(), true, address, List.of(), formerIds);
+    }
+
+    private String id() {
+        return "cluster-" + formerIds.size();
     }
 
     SimNode node(String address) {
@@ -271,6 +283,7 @@ final class SimCluster {
                                 .min(Comparator.comparingLong(Snapshot::appliedIndex))
                                 .orElseThrow();
         Snapshot first = firstState(copy);
+        formerIds.add(id());
         committed.clear();
         committed.add(null);
         tail.clear();

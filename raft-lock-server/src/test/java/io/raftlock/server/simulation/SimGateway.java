@@ -1,10 +1,12 @@
 package io.raftlock.server.simulation;
 
 import io.raftlock.client.internal.link.Transport;
+import io.raftlock.connection.ClusterPin;
 import io.raftlock.connection.Connection;
 import io.raftlock.connection.FrameChannel;
 import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.server.api.VirtualApi;
 import io.raftlock.server.gateway.GatewayCaller;
@@ -32,6 +34,7 @@ final class SimGateway implements GatewayPlatform, GatewayNode {
         this.network = network;
         this.node = node;
         process = new ClientProcess(world, network);
+        process.knowsCluster = true;
         boolean isTiny = world.schedule.has(Schedule.Trait.TINY_LIMITS) && !world.isPunctual();
         http = new VirtualApi(this, this, isTiny ? 1 : 100);
         redis = new VirtualRedis(this, this);
@@ -75,6 +78,18 @@ final class SimGateway implements GatewayPlatform, GatewayNode {
     }
 
     @Override
+    public ClusterIdentity identity() {
+        return node.identity();
+    }
+
+    @Override
+    public ClusterPin cluster() {
+        ClusterPin pin = new ClusterPin("", warning -> {});
+        pin.set(identity());
+        return pin;
+    }
+
+    @Override
     public Leadership leadership() {
         return node.leadership();
     }
@@ -91,7 +106,7 @@ final class SimGateway implements GatewayPlatform, GatewayNode {
 
     private final class Frames extends FrameChannel implements Transport.Listener {
         private final FrameChannel.Listener events;
-        private final SimNetwork.Link socket;
+        private final Transport.Connection socket;
 
         Frames(String address, FrameChannel.Listener events) {
             super(null, events);

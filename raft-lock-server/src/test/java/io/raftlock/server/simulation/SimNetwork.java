@@ -1,6 +1,7 @@
 package io.raftlock.server.simulation;
 
 import io.raftlock.client.internal.link.Transport;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
@@ -25,6 +26,7 @@ final class SimNetwork {
     private double troublePercent;
 
     private long lossyUntilNanos;
+    private ForeignNode foreignNode;
 
     SimNetwork(World world, SimCluster cluster) {
         this.world = world;
@@ -44,7 +46,17 @@ final class SimNetwork {
         lossyUntilNanos = 0;
     }
 
-    Link connect(ClientProcess client, String address, Transport.Listener listener) {
+    /** Adds a node of another cluster, and returns the endpoints, one of which leads to it. */
+    String[] addForeignNode() {
+        foreignNode = new ForeignNode(world, cluster);
+        return foreignNode.endpoints();
+    }
+
+    Transport.Connection connect(
+            ClientProcess client, String address, Transport.Listener listener) {
+        if (foreignNode != null && foreignNode.occupies(address)) {
+            return foreignNode.accept(client, listener);
+        }
         Link link = new Link(client, cluster.node(address), listener);
         links.add(link);
         link.toNode.send(link::accept);
@@ -102,6 +114,7 @@ final class SimNetwork {
         @Override
         public void send(RequestFrame sent) {
             client.mayFail();
+            client.knowsCluster |= !(sent.request() instanceof Request.Hello);
             RequestFrame frame = Bytes.written(sent);
             timeline.trace(this, "sends", frame);
             toNode.send(

@@ -2,6 +2,7 @@ package io.raftlock.server.simulation;
 
 import static io.raftlock.server.simulation.Violation.require;
 
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Applied;
@@ -77,6 +78,11 @@ final class SimNode implements ReplicatedLog {
         catchingUp = false;
         load(saved);
         service = new VirtualNode<>(address, this, new LateTimers(timers), cluster.limits);
+        service.identifyAs(this::identity);
+    }
+
+    ClusterIdentity identity() {
+        return cluster.identityAt(address);
     }
 
     private final class LateTimers implements Scheduler {

@@ -27,6 +27,7 @@ final class Simulation {
     private final Schedule schedule;
     private final SimCluster cluster;
     private final SimOperator operator;
+    private final String[] endpoints;
     private final List<GatewayUser> gatewayUsers = new ArrayList<>();
 
     /** All that were ever started. */
@@ -41,6 +42,10 @@ final class Simulation {
         timeline = world.timeline;
         cluster = new SimCluster(world);
         operator = new SimOperator(world, cluster);
+        endpoints =
+                schedule.has(Schedule.Trait.FOREIGN_NODE)
+                        ? cluster.network.addForeignNode()
+                        : cluster.addresses();
     }
 
     /**
@@ -121,7 +126,7 @@ final class Simulation {
                 new Program(
                         world,
                         cluster.network,
-                        cluster.addresses(),
+                        endpoints,
                         hasUsers ? Optional.of(operator.credentials()) : Optional.empty());
         programs.add(program);
         return program;

@@ -5,6 +5,7 @@ import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.log.LogListener;
@@ -23,6 +24,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The real front end and session ticker of a node, under virtual time and without sockets. The id
@@ -38,6 +40,7 @@ public final class VirtualNode<L extends ReplicatedLog> {
     private final LockService service;
     private final Queue<Runnable> tickInbox = new ArrayDeque<>();
     private long turnsScheduled;
+    private Supplier<ClusterIdentity> identity = () -> ClusterIdentity.UNKNOWN;
 
     /** The log has to report to {@link #events}, and to stamp entries by {@link #clusterMillis}. */
     public VirtualNode(String address, L log, Scheduler scheduler) {
@@ -63,6 +66,10 @@ public final class VirtualNode<L extends ReplicatedLog> {
         log.start(node.events(), node::clusterMillis);
         log.lead();
         return node;
+    }
+
+    void identifyAs(Supplier<ClusterIdentity> cluster) {
+        identity = cluster;
     }
 
     public L log() {
@@ -222,6 +229,11 @@ public final class VirtualNode<L extends ReplicatedLog> {
         @Override
         public Response welcome(int version) {
             return new Response.Welcome(version, address);
+        }
+
+        @Override
+        public ClusterIdentity identity() {
+            return identity.get();
         }
 
         @Override

@@ -31,7 +31,16 @@ class EndpointResolverTest {
     private final Queue<Runnable> lookups = new ArrayDeque<>();
 
     private final CachingService service = new CachingService();
-    private final EndpointResolver resolver = new EndpointResolver(loop, lookups::add, service);
+    private final EndpointResolver resolver =
+            new EndpointResolver(loop, this::startThread, service);
+    private boolean isOutOfThreads;
+
+    private void startThread(Runnable lookup) {
+        if (isOutOfThreads) {
+            throw new OutOfMemoryError("unable to create native thread");
+        }
+        lookups.add(lookup);
+    }
 
     /** Keeps each answer by the very letters of the name, and for good. */
     private static final class CachingService implements EndpointResolver.NameService {
@@ -154,5 +163,16 @@ class EndpointResolverTest {
         }
         assertThat(spellings).hasSize(32).contains("n-0.Lock-1", "N-0.lOCK-1");
         assertThat(EndpointResolver.caseVariant("10", 5)).isEqualTo("10");
+    }
+
+    @Test
+    void withoutAThreadALookUpYieldsTheLastKnownAddresses() {
+        isOutOfThreads = true;
+        assertThat(find(NAME)).isEmpty();
+        isOutOfThreads = false;
+        assertThat(find(NAME)).containsExactly(A);
+        isOutOfThreads = true;
+        loop.advance(Duration.ofHours(1));
+        assertThat(find(NAME)).containsExactly(A);
     }
 }

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /**
- * TLS and the user of a build, from system properties. The secret is in a file, as Maven prints
- * properties.
+ * The expected cluster, TLS and the user of a build, from system properties. The secret is in a
+ * file, as Maven prints properties.
  */
 final class SecuritySettings {
     private static final String PREFIX = "raft-lock.";
@@ -24,7 +24,8 @@ final class SecuritySettings {
 
     /** Returns a builder with these settings. */
     RaftLockClient.Builder builder() {
-        RaftLockClient.Builder builder = RaftLockClient.builder();
+        RaftLockClient.Builder builder =
+                RaftLockClient.builder().cluster(properties.getProperty(PREFIX + "cluster", ""));
         TlsOptions tls = TlsOptions.defaults();
         if (has("tls.authority")) {
             tls = tls.authority(file("tls.authority"));
@@ -33,7 +34,7 @@ final class SecuritySettings {
             tls = tls.certificate(file("tls.certificate"), file("tls.key"));
         }
         if (has("tls.enabled")
-                ? !value("tls.enabled").equals("false")
+                ? !value("tls.enabled").equalsIgnoreCase("false")
                 : has("tls.authority") || has("tls.certificate")) {
             builder.tls(tls);
         }

@@ -44,6 +44,13 @@ class SecuritySettingsIT {
                     "credentials.secret-file",
                     Files.writeString(folder.resolve("secret"), secret + "\n"));
             assertThat(work(cluster)).isTrue();
+
+            set("cluster", "another");
+            try (RaftLockClient client =
+                    settings.builder().endpoints(cluster.endpoints()).build()) {
+                assertThatThrownBy(() -> client.describe("maven/a"))
+                        .hasMessageContaining("not to the expected \"another\"");
+            }
         }
     }
 

@@ -48,7 +48,9 @@ class ClientConfiguration {
                 builder, environment.getProperty("spring.application.name", ""), bundles);
         customizers.orderedStream().forEach(each -> each.customize(builder));
         try {
-            return builder.build();
+            RaftLockClient client = builder.build();
+            EarlyConnection.start(client);
+            return client;
         } catch (IllegalArgumentException refused) {
             if (!properties.tls().isUsed()) {
                 // A customizer has set what the builder refuses.

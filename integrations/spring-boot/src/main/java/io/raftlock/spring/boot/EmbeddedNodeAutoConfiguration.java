@@ -60,7 +60,7 @@ class EmbeddedNodeAutoConfiguration {
         @Bean
         @Order(Ordered.HIGHEST_PRECEDENCE)
         RaftLockClientBuilderCustomizer raftLockTemporaryEndpoints(TemporaryNode node) {
-            return builder -> builder.endpoints(node.endpoints());
+            return builder -> builder.endpoints(node.endpoints()).cluster("");
         }
     }
 

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  *
  * @param endpoints Client addresses of the nodes, each "host:port". One reachable node is enough;
  *     the client discovers the others from it.
+ * @param cluster Name or id of the expected cluster. Nodes of other clusters are ignored.
  * @param sessionTtl How long the cluster keeps the locks of this application when it does not hear
  *     from it.
  * @param requestTimeout How long calls that do not wait for a lock keep trying to reach the
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
 @ConfigurationProperties("raft-lock")
 record RaftLockProperties(
         @DefaultValue List<String> endpoints,
+        @Nullable String cluster,
         @DefaultValue("10s") Duration sessionTtl,
         @DefaultValue("5s") Duration requestTimeout,
         @Nullable String clientName,
@@ -189,6 +191,7 @@ record RaftLockProperties(
             String applicationName,
             ObjectProvider<SslBundles> bundles) {
         set("endpoints", endpoints, all -> builder.endpoints(all.toArray(String[]::new)));
+        set("cluster", Objects.requireNonNullElse(cluster, ""), builder::cluster);
         set("session-ttl", sessionTtl, builder::sessionTtl);
         set("request-timeout", requestTimeout, builder::requestTimeout);
         set("client-name", clientName == null ? applicationName : clientName, builder::clientName);

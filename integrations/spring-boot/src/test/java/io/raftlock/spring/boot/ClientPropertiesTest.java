@@ -22,6 +22,9 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +69,20 @@ class ClientPropertiesTest {
                         context ->
                                 assertThat(nameOf(context.getBean(RaftLockClient.class)))
                                         .isEqualTo("mine"));
+    }
+
+    @Test
+    void theClientConnectsBeforeItsFirstCall() throws IOException {
+        try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getAllByName("127.0.0.1")[0])) {
+            node.setSoTimeout(60_000);
+            runner.withPropertyValues("raft-lock.endpoints=127.0.0.1:" + node.getLocalPort())
+                    .run(
+                            context -> {
+                                node.accept().close();
+                                assertThat(context.getBean(RaftLockClient.class).sessionState())
+                                        .isEqualTo(SessionState.NONE);
+                            });
+        }
     }
 
     @Test
@@ -127,6 +144,7 @@ class ClientPropertiesTest {
             value = {
                 "raft-lock.endpoints= | the client needs the address of at least one node",
                 "raft-lock.endpoints=lock-1 | lock-1",
+                "raft-lock.cluster=a:1 | neither a cluster name nor a cluster id",
                 "raft-lock.session-ttl=1ms | sessionTtl must be from 0.5 s to 86400 s, but was 0.001 s",
                 "raft-lock.session-ttl=soon | is not a valid duration",
                 "raft-lock.when-unavailable=local | can only be set for individual acquires",

@@ -2,6 +2,7 @@ package io.raftlock.client.internal.base;
 
 import java.security.AccessController;
 import java.security.PrivilegedAction;
+import java.util.concurrent.Executor;
 
 /**
  * Creates the client's threads, all of them daemons. A thread may outlive the code that first
@@ -55,5 +56,19 @@ public final class ClientThreads {
             root = parent;
         }
         return root;
+    }
+
+    /**
+     * Submits a task to a pool that starts its threads on demand.
+     *
+     * @return false if no thread could be started, as at a container's process limit
+     */
+    public static boolean tryExecute(Executor pool, Runnable task) {
+        try {
+            pool.execute(task);
+            return true;
+        } catch (OutOfMemoryError noThread) {
+            return false;
+        }
     }
 }

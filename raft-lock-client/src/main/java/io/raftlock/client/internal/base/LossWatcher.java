@@ -64,7 +64,17 @@ public final class LossWatcher {
 
     public synchronized void add(Watch watch) {
         if (watches.length == 0) {
-            start();
+            try {
+                start();
+            } catch (OutOfMemoryError noThread) {
+                thread = null;
+                if (this == SHARED) {
+                    throw noThread;
+                }
+                // The shared thread runs as long as any client is open.
+                SHARED.add(watch);
+                return;
+            }
         }
         Watch[] newWatches = Arrays.copyOf(watches, watches.length + 1);
         newWatches[watches.length] = watch;
@@ -95,6 +105,9 @@ public final class LossWatcher {
     }
 
     public synchronized void remove(Watch watch) {
+        if (this == URGENT) {
+            SHARED.remove(watch);
+        }
         watches = Arrays.stream(watches).filter(each -> each != watch).toArray(Watch[]::new);
         if (watches.length == 0) {
             if (spareExecutor != null) {

@@ -4,6 +4,7 @@ import io.raftlock.client.internal.base.Callbacks;
 import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.link.Endpoints;
+import io.raftlock.connection.ClusterPin;
 
 import java.time.Duration;
 
@@ -14,7 +15,8 @@ public record ClientContext(
         SupervisedLoop loop,
         Callbacks callbacks,
         ClientMetrics metrics,
-        Endpoints endpoints) {
+        Endpoints endpoints,
+        ClusterPin cluster) {
 
     /** Returns the time on the loop's clock at which a request that begins now times out. */
     public long requestDeadline() {

@@ -15,6 +15,7 @@ import java.util.function.Function;
 /**
  * The settings from a client's builder.
  *
+ * @param cluster the name or id of the expected cluster, or empty
  * @param cacheFor how long an unused lock stays cached
  * @param handOff the limit on passing a lock directly between callers in this client
  * @param clientName the name that the application gave the client, or empty if it gave none
@@ -22,6 +23,7 @@ import java.util.function.Function;
  */
 public record ClientSettings(
         List<Address> endpoints,
+        String cluster,
         Duration sessionTtl,
         Duration requestTimeout,
         Duration cacheFor,

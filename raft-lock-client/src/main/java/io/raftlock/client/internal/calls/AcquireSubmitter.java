@@ -74,6 +74,10 @@ final class AcquireSubmitter {
         }
     }
 
+    long longestGraceNanos() {
+        return roundTrip.longestGraceNanos();
+    }
+
     Nesting nesting() {
         return nesting;
     }

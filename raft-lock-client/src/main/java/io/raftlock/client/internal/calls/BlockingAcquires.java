@@ -10,7 +10,6 @@ import io.raftlock.client.internal.hold.AcquireSpec;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.client.internal.request.AcquireCall.WaitMode;
-import io.raftlock.client.internal.request.RoundTrip;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -131,7 +130,7 @@ public final class BlockingAcquires {
         } catch (RejectedExecutionException closed) {
             return;
         }
-        call.promise().awaitInterruptibly(loop, deadline + RoundTrip.LONGEST_GRACE_NANOS);
+        call.promise().awaitInterruptibly(loop, deadline + submitter.longestGraceNanos());
     }
 
     private Optional<Hold> receiveHold(AcquireCall call) {

@@ -1,5 +1,6 @@
 package io.raftlock.client.internal.link;
 
+import io.raftlock.client.internal.base.ClientThreads;
 import io.raftlock.client.internal.base.Loop;
 
 import java.net.InetAddress;
@@ -158,14 +159,25 @@ final class EndpointResolver {
             String spelling = caseVariant(name, nextVariant);
             nextVariant = (nextVariant + 1) % CASE_VARIANTS;
             try {
-                threads.execute(
-                        () -> {
-                            List<InetAddress> addresses = lookUp(name, spelling);
-                            runOnLoop(() -> onResolved(addresses));
-                        });
-                isLookingUp = true;
+                isLookingUp =
+                        ClientThreads.tryExecute(
+                                threads,
+                                () -> {
+                                    List<InetAddress> addresses = lookUp(name, spelling);
+                                    runOnLoop(() -> onResolved(addresses));
+                                });
+                if (!isLookingUp) {
+                    loop.execute(this::answerWithoutLookUp);
+                }
             } catch (RejectedExecutionException closed) {
                 waiters.clear();
+            }
+        }
+
+        /** Old addresses are better than none, since each connection's cluster is checked. */
+        private void answerWithoutLookUp() {
+            if (!isLookingUp) {
+                answerWaiters(cachedAddresses);
             }
         }
 
@@ -182,6 +194,10 @@ final class EndpointResolver {
             isLookingUp = false;
             cachedAddresses = addresses;
             cachedNanos = loop.nanoTime();
+            answerWaiters(addresses);
+        }
+
+        private void answerWaiters(List<InetAddress> addresses) {
             List<Consumer<List<InetAddress>>> callbacks = List.copyOf(waiters);
             waiters.clear();
             callbacks.forEach(callback -> callback.accept(leastRecentlyTriedFirst(addresses)));

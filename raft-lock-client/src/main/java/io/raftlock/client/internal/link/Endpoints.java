@@ -64,6 +64,9 @@ public final class Endpoints {
         private int roundsToSkip;
         private boolean isMember;
 
+        /** Whether the last attempt failed or found no leader. A late handshake does not count. */
+        private boolean cannotServe;
+
         /** The id of the node that last responded at this address. */
         private String nodeId = "";
 
@@ -154,6 +157,26 @@ public final class Endpoints {
         return node != null && !node.isMember && isConfigured(address);
     }
 
+    List<Address> addresses() {
+        return nodes.stream().map(node -> node.address).toList();
+    }
+
+    /** Records that an attempt has ended in a failure, or at a node that knows of no leader. */
+    void cannotServe(Address address) {
+        Node node = find(address);
+        if (node != null) {
+            node.cannotServe = true;
+        }
+    }
+
+    /** Whether no node can serve, or the leader has said that it is busy. */
+    boolean areUnavailable() {
+        return nodes.stream().allMatch(node -> node.cannotServe)
+                || nodes.stream()
+                        .map(node -> node.failure)
+                        .anyMatch(failure -> failure != null && failure.isReachable);
+    }
+
     boolean isConfigured(Address address) {
         return nodes.stream().limit(configuredCount).anyMatch(hasAddress(address));
     }
@@ -187,7 +210,8 @@ public final class Endpoints {
         node.missedLeaderReason =
                 node.isPinned()
                         ? ("always leads to the follower %s, and the leader at %s is unreachable:"
-                                        + " make that address reachable, or turn off the load"
+                                        + " make that address reachable, point a port-forward at"
+                                        + " the leader instead, or turn off the load"
                                         + " balancer's session affinity")
                                 .formatted(node.nodeId, leader)
                         : "led to a follower, which names the leader at " + leader;
@@ -297,6 +321,7 @@ public final class Endpoints {
         Node node = find(address);
         if (node != null) {
             node.failure = null;
+            node.cannotServe = false;
             node.isProbablyUnreachable = false;
             node.roundsToSkip = 0;
         }

@@ -3,6 +3,8 @@ package io.raftlock.client.internal.link;
 import io.raftlock.client.internal.base.Backoff;
 import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.Loop;
+import io.raftlock.connection.ClusterGate;
+import io.raftlock.connection.ClusterPin;
 import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -74,6 +76,7 @@ public final class LeaderLink {
     private final Endpoints endpoints;
     private final Owner owner;
     private final Settings settings;
+    private final ClusterGate<Address> gate;
     private final Backoff backoff;
     private final Redials redials;
     private final SuccessorWatch successorWatch;
@@ -103,8 +106,9 @@ public final class LeaderLink {
      *
      * @param hello the first request on each connection
      * @param silenceNanos how long a node may be silent before it is considered dead
+     * @param cluster the cluster that the nodes must belong to
      */
-    public record Settings(Request.Hello hello, long silenceNanos) {}
+    public record Settings(Request.Hello hello, long silenceNanos, ClusterPin cluster) {}
 
     /** Why a node is tried. */
     private enum Trigger {
@@ -133,6 +137,9 @@ public final class LeaderLink {
 
         /** Called when the node sends a message that is not the response to a request. */
         void pushed(Response response);
+
+        /** Whether the client may still hold locks, and so must not move to another cluster. */
+        boolean hasLiveLease();
     }
 
     /** Handles the response to one request. */
@@ -161,9 +168,19 @@ public final class LeaderLink {
         this.settings = settings;
         this.credentialsCheck = new CredentialsCheck(settings.hello().login());
         this.backoff = new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, PAUSE_GROWTH, random);
+        this.gate =
+                new ClusterGate<>(
+                        settings.cluster(),
+                        new ClusterProbes(loop, transport, endpoints),
+                        () -> !isUp() && !owner.hasLiveLease());
         this.redials = new Redials(random);
         this.successorWatch =
-                new SuccessorWatch(loop, transport, endpoints, random, settings, this::switchTo);
+                new SuccessorWatch(
+                        loop, transport, endpoints, random, this::newConnection, this::switchTo);
+    }
+
+    private NodeConnection newConnection(NodeConnection.Owner connectionOwner) {
+        return new NodeConnection(loop, settings, gate, connectionOwner);
     }
 
     /** Starts searching for the leader, unless already connected or searching. */
@@ -180,6 +197,11 @@ public final class LeaderLink {
     /** Whether the connected node has proved to be the leader. */
     public boolean hasLeader() {
         return currentAttempt != null && currentAttempt.isUp && currentAttempt.isConfirmedLeader;
+    }
+
+    /** Whether the search has shown that no leader will serve this client right away. */
+    public boolean isClusterUnavailable() {
+        return !hasLeader() && endpoints.areUnavailable();
     }
 
     /** Sends a request to the connected node. Requires {@link #isUp}. */
@@ -238,6 +260,7 @@ public final class LeaderLink {
 
     public void close() {
         closed = true;
+        gate.close();
         endPause();
         if (currentAttempt != null) {
             currentAttempt.end();
@@ -307,6 +330,7 @@ public final class LeaderLink {
     }
 
     private void fail(Attempt attempt, String reason) {
+        endpoints.cannotServe(attempt.address);
         endpoints.failed(attempt.address, reason, loop.nanoTime());
         if (attempt.isConfirmedLeader && attempt.connection.isBroken()) {
             redials.leaderLost(loop.nanoTime());
@@ -415,7 +439,7 @@ public final class LeaderLink {
     private final class Attempt implements NodeConnection.Owner {
         private final Address address;
         private final Trigger trigger;
-        private final NodeConnection connection = new NodeConnection(loop, settings, this);
+        private final NodeConnection connection = newConnection(this);
         private Loop.Timer leaderTimer = Loop.Timer.NONE;
         private String nodeId = "";
 
@@ -507,6 +531,7 @@ public final class LeaderLink {
         private void planRedial(@Nullable Address leader) {
             redials.stop();
             if (leader == null) {
+                endpoints.cannotServe(address);
                 endpoints.clearMissedLeaders();
             } else if (endpoints.mayBeBehind(leader, address)) {
                 endpoints.recordMissedLeader(address, leader);

@@ -18,6 +18,7 @@ import io.raftlock.tls.TlsClient;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -107,16 +108,23 @@ public final class NettyTransport implements Transport {
             // Changed TLS files are reloaded in the background, so that a slow disk cannot block
             // the loop. This connection may therefore still use the old files.
             Runnable reloadIfChanged = tls::look;
-            backgroundExecutor.execute(reloadIfChanged);
+            boolean unused = ClientThreads.tryExecute(backgroundExecutor, reloadIfChanged);
         }
         NettyConnection connection = new NettyConnection(listener, address);
         byte[] ipLiteral = NetUtil.createByteArrayFromIpAddressString(address.host());
         if (ipLiteral == null) {
-            resolver.resolve(address.host(), connection::connect);
+            resolver.resolve(address.host(), connection::onResolved);
         } else {
             connection.connect(List.of(ipAddress(ipLiteral)));
         }
         return connection;
+    }
+
+    /** Without a thread for it, a short computation on the loop is better than no connection. */
+    private void runHandshakeTask(Runnable task) {
+        if (!ClientThreads.tryExecute(backgroundExecutor, task)) {
+            task.run();
+        }
     }
 
     private static InetAddress ipAddress(byte[] ip) {
@@ -161,6 +169,16 @@ public final class NettyTransport implements Transport {
             }
         }
 
+        void onResolved(List<InetAddress> addresses) {
+            connect(addresses);
+            if (!isClosed()) {
+                // A host may have an address of each family.
+                int ipv4Count =
+                        (int) addresses.stream().filter(Inet4Address.class::isInstance).count();
+                owner.resolved(Math.max(ipv4Count, addresses.size() - ipv4Count));
+            }
+        }
+
         void connect(List<InetAddress> addresses) {
             if (addresses.isEmpty()) {
                 fail(new UnknownHostException(node.host()));
@@ -186,7 +204,7 @@ public final class NettyTransport implements Transport {
                                         channel.alloc(),
                                         node.host(),
                                         node.port(),
-                                        backgroundExecutor,
+                                        NettyTransport.this::runHandshakeTask,
                                         HANDSHAKE_TIMEOUT);
                 channel.pipeline().addLast(handler);
             }

@@ -1,8 +1,11 @@
 package io.raftlock.client.internal.link;
 
 import io.raftlock.client.internal.base.Loop;
+import io.raftlock.connection.ClusterGate;
 import io.raftlock.connection.Conversation;
 import io.raftlock.connection.FailureText;
+import io.raftlock.connection.Handshake;
+import io.raftlock.connection.IdentifiedNode;
 import io.raftlock.protocol.ClientAddresses;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ExtraTerm;
@@ -10,12 +13,15 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * One connection to a node: performs the handshake, passes each response to its handler, and
@@ -72,14 +78,17 @@ final class NodeConnection implements Transport.Listener {
     private final Loop loop;
     private final Request.Hello hello;
     private final Owner owner;
+    private final ClusterGate<Address> gate;
     private final Conversation<Call> conversation;
 
     private Transport.@Nullable Connection connection;
+    private @Nullable Handshake handshake;
     private Loop.Timer timer = Loop.Timer.NONE;
     private boolean isLate;
     private boolean isHandshakeDone;
     private boolean isSilenceCheckScheduled;
     private boolean isBroken;
+    private boolean isClosed;
 
     /**
      * The <i>silence timeout</i>: how long the node may send nothing while a request is pending
@@ -130,7 +139,9 @@ final class NodeConnection implements Transport.Listener {
         void pushed(Response response);
     }
 
-    NodeConnection(Loop loop, LeaderLink.Settings settings, Owner owner) {
+    NodeConnection(
+            Loop loop, LeaderLink.Settings settings, ClusterGate<Address> gate, Owner owner) {
+        this.gate = gate;
         this.loop = loop;
         hello = settings.hello();
         conversation = new Conversation<>(hello);
@@ -140,14 +151,16 @@ final class NodeConnection implements Transport.Listener {
 
     void open(Transport transport, Address address) {
         restartHandshakeTimer(CONNECT_NANOS, "no connection");
+        handshake = new Handshake(hello, new HandshakeOwner(transport, address));
         connection = transport.connect(address, this);
     }
 
     private void restartHandshakeTimer(long nanos, String failureReason) {
-        if (!isLate) {
-            timer.cancel();
-            timer = loop.schedule(() -> onHandshakeLate(failureReason), nanos);
-        }
+        timer.cancel();
+        timer =
+                isLate
+                        ? loop.schedule(() -> owner.failed(failureReason), LATE_ANSWER_NANOS)
+                        : loop.schedule(() -> onHandshakeLate(failureReason), nanos);
     }
 
     private void onHandshakeLate(String failureReason) {
@@ -158,11 +171,10 @@ final class NodeConnection implements Transport.Listener {
 
     @Override
     public void connected() {
-        restartHandshakeTimer(HANDSHAKE_NANOS, "connected, but does not answer");
-        send(hello, this::onHelloResponse);
+        Objects.requireNonNull(handshake).connected();
     }
 
-    private void onHelloResponse(Response response, long sentNanos) {
+    private void onGreeting(Response response, long responseNanos) {
         timer.cancel();
         if (response instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED) {
             owner.denied(refused);
@@ -175,9 +187,7 @@ final class NodeConnection implements Transport.Listener {
         isHandshakeDone = true;
         handshakeDoneNanos = loop.nanoTime();
         long latencyBasedTimeoutNanos =
-                Math.min(
-                        LONGEST_SILENCE_NANOS,
-                        SILENCE_ROUND_TRIPS * (handshakeDoneNanos - sentNanos));
+                Math.min(LONGEST_SILENCE_NANOS, SILENCE_ROUND_TRIPS * responseNanos);
         silenceNanos = Math.max(silenceNanos, latencyBasedTimeoutNanos);
         owner.onHandshakeDone(welcome.nodeId());
     }
@@ -274,10 +284,16 @@ final class NodeConnection implements Transport.Listener {
 
     @Override
     public void received(ResponseFrame frame) {
-        if (frame.isPush() && !isHandshakeDone) {
+        silentSinceNanos = loop.nanoTime();
+        if (!isHandshakeDone) {
+            // Redirects and member lists count only once the node's cluster is accepted.
+            if (frame.response() instanceof ClusterIdentity identity) {
+                Objects.requireNonNull(handshake).pushed(identity);
+            } else {
+                answer(frame);
+            }
             return;
         }
-        silentSinceNanos = loop.nanoTime();
         ClientAddresses members = frame.members();
         if (members != null) {
             membersVersion = members.version();
@@ -293,11 +309,15 @@ final class NodeConnection implements Transport.Listener {
         } else if (frame.isPush()) {
             owner.pushed(response);
         } else {
-            Call call = conversation.end(frame);
-            if (call != null) {
-                roundTripNanos = Math.min(roundTripNanos, silentSinceNanos - call.sentNanos);
-                call.handler.answered(response, call.sentNanos);
-            }
+            answer(frame);
+        }
+    }
+
+    private void answer(ResponseFrame frame) {
+        Call call = conversation.end(frame);
+        if (call != null) {
+            roundTripNanos = Math.min(roundTripNanos, silentSinceNanos - call.sentNanos);
+            call.handler.answered(frame.response(), call.sentNanos);
         }
     }
 
@@ -317,6 +337,7 @@ final class NodeConnection implements Transport.Listener {
 
     /** Closes the connection without telling the owner. */
     void close() {
+        isClosed = true;
         timer.cancel();
         dropCalls();
         if (connection != null) {
@@ -370,6 +391,60 @@ final class NodeConnection implements Transport.Listener {
             scheduleSilenceCheck(LATE_TIMER_NANOS);
         } else {
             owner.failed("no longer answers");
+        }
+    }
+
+    /** Gives each step of the handshake a time limit, and has the gate judge the node. */
+    private final class HandshakeOwner implements Handshake.Owner {
+        private final Transport transport;
+        private final Address address;
+        private long responseNanos;
+
+        HandshakeOwner(Transport transport, Address address) {
+            this.transport = transport;
+            this.address = address;
+        }
+
+        @Override
+        public void send(Request request, Consumer<Response> handler) {
+            restartHandshakeTimer(HANDSHAKE_NANOS, "connected, but does not answer");
+            NodeConnection.this.send(
+                    request,
+                    (response, sentNanos) -> {
+                        responseNanos = loop.nanoTime() - sentNanos;
+                        handler.accept(response);
+                    });
+        }
+
+        @Override
+        public void reconnect() {
+            Objects.requireNonNull(connection).close();
+            restartHandshakeTimer(CONNECT_NANOS, "no connection");
+            connection = transport.connect(address, NodeConnection.this);
+        }
+
+        @Override
+        public void identified(IdentifiedNode node) {
+            timer.cancel();
+            gate.judge(
+                    address,
+                    node,
+                    objection -> {
+                        if (!isClosed) {
+                            objection.ifPresentOrElse(
+                                    owner::failed, Objects.requireNonNull(handshake)::proceed);
+                        }
+                    });
+        }
+
+        @Override
+        public void finished(Response greeting) {
+            onGreeting(greeting, responseNanos);
+        }
+
+        @Override
+        public void failed(String reason) {
+            owner.failed(reason);
         }
     }
 }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -42,7 +43,7 @@ final class SuccessorWatch {
     private final Loop loop;
     private final Transport transport;
     private final Endpoints endpoints;
-    private final LeaderLink.Settings settings;
+    private final Function<NodeConnection.Owner, NodeConnection> connections;
     private final Consumer<Address> onSuccessor;
     private final Backoff backoff;
 
@@ -55,12 +56,12 @@ final class SuccessorWatch {
             Transport transport,
             Endpoints endpoints,
             RandomGenerator random,
-            LeaderLink.Settings settings,
+            Function<NodeConnection.Owner, NodeConnection> connections,
             Consumer<Address> onSuccessor) {
         this.loop = loop;
         this.transport = transport;
         this.endpoints = endpoints;
-        this.settings = settings;
+        this.connections = connections;
         this.onSuccessor = onSuccessor;
         backoff = new Backoff(FIRST_PAUSE_NANOS, LINGER_NANOS, 2, random);
         nextConnectNanos = loop.nanoTime();
@@ -105,7 +106,7 @@ final class SuccessorWatch {
 
     /** The connection to the second node. */
     private final class ProbeConnection implements NodeConnection.Owner {
-        private final NodeConnection connection = new NodeConnection(loop, settings, this);
+        private final NodeConnection connection = connections.apply(this);
         private final Address address;
         private final String leaderId;
 

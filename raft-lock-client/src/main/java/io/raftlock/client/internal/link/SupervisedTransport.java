@@ -75,6 +75,11 @@ public final class SupervisedTransport implements Transport {
         }
 
         @Override
+        public void resolved(int hostCount) {
+            generation.run(() -> listener.resolved(hostCount));
+        }
+
+        @Override
         public void connected() {
             generation.run(listener::connected);
         }

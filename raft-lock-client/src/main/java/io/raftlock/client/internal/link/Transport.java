@@ -33,6 +33,9 @@ public interface Transport {
 
     /** Receives the events of a connection. */
     interface Listener extends FrameChannel.Listener {
+        /** Reports how many hosts have the name that is being connected to. */
+        default void resolved(int hostCount) {}
+
         /** Called on an error in this process, which is not the node's fault. */
         default void failed(Error cause) {}
     }

@@ -3,6 +3,7 @@ package io.raftlock.client.internal.locks;
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.LeaderTask;
 import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.ClientThreads;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.base.LossWatcher;
 import io.raftlock.client.internal.bridge.Platform;
@@ -30,6 +31,7 @@ final class Term implements LossWatcher.Watch {
     private volatile @Nullable Thread worker;
 
     private volatile boolean hasHoldExpired;
+    private volatile boolean isInterruptDue;
 
     private Term(HeldGrant grant, Platform platform) {
         this.grant = grant;
@@ -59,23 +61,27 @@ final class Term implements LossWatcher.Watch {
         endSignal.complete(true);
         Thread thread = worker;
         if (thread != null && thread != Thread.currentThread()) {
+            isInterruptDue = true;
             // Interrupt in the background, because Thread.interrupt() can be slow: it closes any
             // I/O channel on which the worker is blocked.
-            backgroundExecutor.execute(this::interruptWorker);
+            boolean unused = ClientThreads.tryExecute(backgroundExecutor, this::interruptWorker);
         }
     }
 
     /**
-     * Interrupts the worker once the hold has expired. This is a fallback for {@link #end}, which
-     * may fail to interrupt if the loop is stuck or dead, or threads or memory have run out.
+     * Interrupts the worker once the term has ended or the hold has expired. This is a fallback for
+     * {@link #end}, which may fail to interrupt if the loop is stuck or dead, or threads or memory
+     * have run out.
      */
     @Override
     public long check() {
         long remainingNanos = grant.leftNanos();
-        if (remainingNanos > 0) {
+        if (remainingNanos > 0 && !isInterruptDue) {
             return remainingNanos;
         }
-        hasHoldExpired = true;
+        if (remainingNanos <= 0) {
+            hasHoldExpired = true;
+        }
         if (worker != null) {
             interruptWorker();
         }

@@ -280,6 +280,7 @@ public final class AcquireCall extends NumberedRequest {
      * @param afterTimeout cancels the acquire, which the cluster may have granted or may yet grant
      */
     public void startTimer(Loop loop, Runnable afterTimeout) {
+        roundTrip.recordAcquire();
         onTimeout = afterTimeout;
         if (timeout != null) {
             timer =
@@ -292,20 +293,25 @@ public final class AcquireCall extends NumberedRequest {
     /**
      * Handles the caller's timeout. If a {@linkplain #isTry try} still expects its first response,
      * it waits a little longer, for the <i>response grace period</i>. The timeout only limits
-     * queueing, so a free lock should still be acquired.
+     * queueing, so a free lock should still be acquired. The period is repeated while a new client
+     * is still connecting.
      */
     public void timedOut(Loop loop) {
-        if (!isInResponseGracePeriod && timeoutFailure() == null && expectsFirstResponse()) {
+        Session session = session();
+        if (promise.isSettled()
+                || timeoutFailure() != null
+                || stage != Stage.REQUESTED
+                || session == null) {
+            endAfterTimeout();
+        } else if (roundTrip.startupLeftNanos() > 0 && !session.isClusterUnavailable()) {
+            isInResponseGracePeriod = true;
+            timer = loop.schedule(() -> timedOut(loop), roundTrip.graceNanos());
+        } else if (session.hasLeader()) {
             isInResponseGracePeriod = true;
             timer = loop.schedule(this::endAfterTimeout, roundTrip.graceNanos());
         } else {
             endAfterTimeout();
         }
-    }
-
-    private boolean expectsFirstResponse() {
-        Session session = session();
-        return stage == Stage.REQUESTED && session != null && session.hasLeader();
     }
 
     /** Called when the acquire is queued because the lock is held. */

@@ -46,6 +46,9 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         /** Whether the client is connected to a node that has proved to be the leader. */
         boolean hasLeader();
 
+        /** Whether the search has shown that no leader will serve this client right away. */
+        boolean isClusterUnavailable();
+
         /**
          * Whether an earlier async release of one of the call's locks is still awaiting the
          * cluster's confirmation.

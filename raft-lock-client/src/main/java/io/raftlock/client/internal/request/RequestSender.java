@@ -116,6 +116,10 @@ public final class RequestSender {
         return link.hasLeader();
     }
 
+    public boolean isClusterUnavailable() {
+        return link.isClusterUnavailable();
+    }
+
     public boolean isAttached() {
         return session != null;
     }

@@ -13,7 +13,12 @@ public final class RoundTrip {
     private static final long SHORTEST_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The maximum response grace period. */
-    public static final long LONGEST_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LONGEST_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * The time that a client gets, once, to connect, open a session and receive its first answer.
+     */
+    private static final long STARTUP_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** The first answers in a process are slow, because classes are still being loaded. */
     private static final int WARM_UP_ANSWERS = 8;
@@ -25,6 +30,8 @@ public final class RoundTrip {
     private volatile long slowestNanos;
 
     private volatile boolean isWarmedUp;
+    private volatile boolean hasAcquired;
+    private volatile long startupEndNanos;
     private int answerCount;
 
     public RoundTrip(Loop loop) {
@@ -39,6 +46,7 @@ public final class RoundTrip {
         long sampleNanos = loop.nanoTime() - sentNanos;
         long typical = typicalNanos;
         if (answerCount == 0) {
+            startupEndNanos = sentNanos;
             typical = sampleNanos;
         } else if (sampleNanos < typical) {
             typical -= (typical - sampleNanos) / 2;
@@ -70,5 +78,23 @@ public final class RoundTrip {
     long graceNanos() {
         long slowest = slowestNanos;
         return Math.min(LONGEST_GRACE_NANOS, Math.max(SHORTEST_GRACE_NANOS, slowest + slowest / 4));
+    }
+
+    /** Called for each acquire. The first one begins the startup allowance. */
+    void recordAcquire() {
+        if (!hasAcquired) {
+            startupEndNanos = loop.nanoTime() + STARTUP_NANOS;
+            hasAcquired = true;
+        }
+    }
+
+    /** Returns the rest of the startup allowance, which ends early with the first answer. */
+    long startupLeftNanos() {
+        return hasAcquired ? Math.max(0, startupEndNanos - loop.nanoTime()) : STARTUP_NANOS;
+    }
+
+    /** Returns the longest time that an acquire whose timeout passes now may still take. */
+    public long longestGraceNanos() {
+        return startupLeftNanos() + LONGEST_GRACE_NANOS;
     }
 }

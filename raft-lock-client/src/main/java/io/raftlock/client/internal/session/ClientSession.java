@@ -207,6 +207,11 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     }
 
     @Override
+    public boolean isClusterUnavailable() {
+        return sender.isClusterUnavailable();
+    }
+
+    @Override
     public boolean isBehindRelease(AcquireCall call) {
         return asyncReleases.isOutstanding(call.precedingRelease(), call.lock().names());
     }

@@ -121,7 +121,7 @@ public final class SessionKeeper
                         transport,
                         context.endpoints(),
                         platform.random(),
-                        new LeaderLink.Settings(hello, silenceTimeoutNanos),
+                        new LeaderLink.Settings(hello, silenceTimeoutNanos, context.cluster()),
                         this);
         opener = new SessionOpener(context, link, this);
         closer = new SessionCloser(loop, link, platform.random());
@@ -276,6 +276,12 @@ public final class SessionKeeper
             owner.served();
             connectionWatch.probeForLeader(describeCalls::start);
         }
+    }
+
+    @Override
+    public boolean hasLiveLease() {
+        ClientSession current = session;
+        return current != null && current.isLeaseLive(loop.nanoTime());
     }
 
     @Override

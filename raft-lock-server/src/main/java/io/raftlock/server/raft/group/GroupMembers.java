@@ -13,6 +13,7 @@ import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.membership.GraceKeeper;
 import io.raftlock.server.raft.membership.GroupSettings;
 import io.raftlock.server.raft.membership.Joining;
+import io.raftlock.server.raft.membership.Lineage;
 import io.raftlock.server.raft.membership.MemberRegistry;
 import io.raftlock.server.raft.membership.MemberViews;
 import io.raftlock.server.raft.membership.MembershipChanger;
@@ -24,6 +25,7 @@ import io.raftlock.server.raft.transport.PeerPings;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -82,6 +84,10 @@ final class GroupMembers implements LogListener, AutoCloseable {
         return currentViews == null
                 ? MemberViews.NONE
                 : currentViews.of(appliedOrSaved(appliedMembership));
+    }
+
+    Optional<Lineage> lineage() {
+        return Optional.ofNullable(views).flatMap(MemberViews::lineage);
     }
 
     private void onRemoved() {

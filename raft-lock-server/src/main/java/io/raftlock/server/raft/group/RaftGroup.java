@@ -32,6 +32,7 @@ import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.GraceKeeper;
 import io.raftlock.server.raft.membership.GroupSettings;
 import io.raftlock.server.raft.membership.Joining;
+import io.raftlock.server.raft.membership.Lineage;
 import io.raftlock.server.raft.storage.DataDirectory;
 import io.raftlock.server.raft.storage.DiskSpace;
 import io.raftlock.server.raft.storage.RollbackMark;
@@ -448,6 +449,13 @@ public final class RaftGroup implements ReplicatedLog {
     /** Returns the cluster id and which members this node reaches. Never waits for a peer. */
     public Response.ClusterView view() {
         return members.view(state.membership());
+    }
+
+    /**
+     * Returns what identifies the cluster, or empty while this node is not a member. Never blocks.
+     */
+    public Optional<Lineage> lineage() {
+        return members.lineage();
     }
 
     // -- state

@@ -144,6 +144,7 @@ record Enrollment(
             out.append("grace-millis=").append(origin.graceMillis()).append('\n');
             out.append("token-lead=").append(origin.tokenLead()).append('\n');
         }
+        origin.predecessors().forEach(id -> out.append("predecessor=").append(id).append('\n'));
         members.forEach(member -> out.append("member=").append(formatMember(member)).append('\n'));
         return out + CHECKSUM + checksum(out.toString()) + "\n";
     }
@@ -173,12 +174,15 @@ record Enrollment(
         }
         Map<String, String> fields = new HashMap<>();
         List<MemberRecord> members = new ArrayList<>();
+        List<String> predecessors = new ArrayList<>();
         for (String line : content.lines().toList()) {
             int separator = line.indexOf('=');
             String key = line.substring(0, Math.max(separator, 0));
             String value = line.substring(separator + 1);
             if (key.equals("member")) {
                 members.add(parseMember(value.split(" ", -1)));
+            } else if (key.equals("predecessor")) {
+                predecessors.add(value);
             } else {
                 fields.put(key, value);
             }
@@ -192,7 +196,8 @@ record Enrollment(
                 new Origin(
                         parseNumber(fields.getOrDefault("epoch", "0")),
                         parseNumber(fields.getOrDefault("grace-millis", "0")),
-                        parseNumber(fields.getOrDefault("token-lead", "0"))));
+                        parseNumber(fields.getOrDefault("token-lead", "0")),
+                        List.copyOf(predecessors)));
     }
 
     /** Parses a member; versions before the replicated membership wrote only three parts. */

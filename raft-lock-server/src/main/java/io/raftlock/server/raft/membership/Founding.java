@@ -38,14 +38,20 @@ public record Founding(String disk, String membershipText) {
      * @param tokenLead how far {@code epochBase} exceeds the lowest base that a restore would
      *     choose, which depends on the current time
      */
-    public static Founding of(Member member, long epochBase, long graceMillis, long tokenLead) {
+    public static Founding of(
+            Member member, long epochBase, long graceMillis, long tokenLead, Lineage predecessor) {
         String disk = Enrollment.randomId();
         MemberRecord self =
                 new MemberRecord(
                         member.id(), disk, 0, member.raftAddress(), member.clientAddress());
         Enrollment enrollment =
                 new Enrollment(State.MEMBER, disk, Enrollment.randomId(), List.of(self))
-                        .withOrigin(new Origin(epochBase, graceMillis, tokenLead));
+                        .withOrigin(
+                                new Origin(
+                                        epochBase,
+                                        graceMillis,
+                                        tokenLead,
+                                        predecessor.asPredecessors()));
         return new Founding(disk, enrollment.text());
     }
 }

@@ -57,6 +57,11 @@ public final class MemberViews {
                 registry.clusterId(), describe(knownMembership).stream().map(this::view).toList());
     }
 
+    /** Returns what identifies the cluster, or empty if this node is not a member. */
+    public Optional<Lineage> lineage() {
+        return Optional.of(registry.enrollment()).filter(Enrollment::isMember).map(Lineage::of);
+    }
+
     private MemberView view(Response.Member member) {
         Optional<String> advertisedClientAddress =
                 member.addresses().id().equals(nodeId)

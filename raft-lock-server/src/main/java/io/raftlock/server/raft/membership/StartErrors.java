@@ -66,7 +66,9 @@ public final class StartErrors {
         return new NodeStartException(
                 ("\"members\" has node %s at %s, but its cluster has it at %s: restore that address,"
                                 + " or tell the cluster with \"raft-lock members update %s --raft %s\", and"
-                                + " start the node again")
+                                + " start the node again; if a majority of the nodes has moved, there is no"
+                                + " leader to tell, so use \"raft-lock recover\" (docs/runbook.md, \"All"
+                                + " addresses have changed\")")
                         .formatted(id, configuredAddress, recordedAddress, id, configuredAddress));
     }
 }

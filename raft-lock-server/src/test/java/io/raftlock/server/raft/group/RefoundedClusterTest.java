@@ -65,7 +65,12 @@ class RefoundedClusterTest {
                                 saved.state().highestToken(),
                                 Instant.now(),
                                 OptionalLong.empty());
-                assertThat(founder.found(saved.state(), base, founder.graceMillis(saved.state())))
+                assertThat(
+                                founder.found(
+                                        saved.state(),
+                                        founder.lineage(saved.state()),
+                                        base,
+                                        founder.graceMillis(saved.state())))
                         .contains(data.resolve("replaced-1"));
             }
             group.start("n1");

@@ -25,7 +25,7 @@ class GoldenMembershipTest {
                     List.of(
                             new MemberRecord("n1", "disk-1", 0, "10.0.0.1:7101", "10.0.0.1:7401"),
                             new MemberRecord("n2", "", 3, "[::1]:7102", "web-2:7402")),
-                    new Origin(1L << 55, 10_000, 77));
+                    new Origin(1L << 55, 10_000, 77, List.of()));
 
     @Test
     void releasedFilesAreRead() throws Exception {

@@ -8,6 +8,7 @@ import io.raftlock.server.raft.membership.Enrollment.State;
 import org.junit.jupiter.api.Test;
 
 import java.util.Arrays;
+import java.util.List;
 
 class RelationTest {
     private static final Introduction OLD = node("n2", "old", 0, "n1@a:1", "n2@a:2", "n3@a:3");
@@ -74,7 +75,7 @@ class RelationTest {
                                                 new MemberRecord(
                                                         parts[0], "disk", 0, parts[1], "c:1"))
                                 .toList(),
-                        new Origin(epoch, epoch == 0 ? 0 : 10_000, epoch / 2));
+                        new Origin(epoch, epoch == 0 ? 0 : 10_000, epoch / 2, List.of()));
         return new Introduction("c", id, false, enrollment);
     }
 }

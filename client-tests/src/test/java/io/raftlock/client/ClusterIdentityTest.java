@@ -1,0 +1,225 @@
+package io.raftlock.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+
+import io.raftlock.client.internal.link.Transport;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response.ClusterIdentity;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A client chooses one cluster, and leaves it only for the cluster that has replaced it. */
+class ClusterIdentityTest extends SimulatedClient {
+    private static final String NAME = "raft-lock";
+    private static final String OWN = "00000000-0000-0000-0000-000000000001";
+    private static final String OTHER = "00000000-0000-0000-0000-000000000002";
+
+    @RegisterExtension final CaughtLog log = new CaughtLog("ClientCore", Level.WARN);
+
+    @BeforeEach
+    void nameTheCluster() {
+        for (int node = 0; node < 3; node++) {
+            assign(node, NAME, OWN);
+        }
+    }
+
+    /** Starts the node as a member of the given cluster. */
+    private void assign(int number, String name, String id, String... predecessors) {
+        ScriptedCluster.Node node = cluster.nodes.get(number);
+        node.identity =
+                new ClusterIdentity(
+                        name,
+                        id,
+                        !id.isEmpty(),
+                        node.address.toString(),
+                        Collections.nCopies(3, "disk of " + id),
+                        List.of(predecessors));
+        node.received.clear();
+        cluster.restart(number);
+    }
+
+    private void assertOnlyIdentified(int node) {
+        assertThat(cluster.nodes.get(node).received)
+                .isNotEmpty()
+                .isSubsetOf(
+                        new Request.Hello(1, ProtocolLimits.NEWEST_VERSION),
+                        new Request.DescribeCluster());
+    }
+
+    private void loseTheCluster() {
+        cluster.wipe();
+        cluster.killAll();
+        loop.advance(ROUND_TRIP);
+    }
+
+    private boolean acquires(RaftLockClient caller) {
+        CompletableFuture<Optional<LockGrant>> tried =
+                caller.lock("probe").tryAcquireAsync(TTL.multipliedBy(3));
+        loop.advance(TTL.multipliedBy(4));
+        valueOf(tried).ifPresent(LockGrant::releaseAsync);
+        return valueOf(tried).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5})
+    void aForeignNodeGetsNoSecretAndCostsNoLock(int protocol) {
+        cluster.version = protocol;
+        server.addUser("billing", "secret");
+        LockGrant grant =
+                grant(
+                        build(builder().credentials(new Credentials("billing", "secret")), 1)
+                                .lock("k"));
+        cluster.killAll();
+        assign(2, NAME, OTHER);
+        loop.advance(Duration.ofSeconds(3));
+        cluster.restart(0);
+        cluster.elect(0);
+        loop.advance(TTL);
+
+        assertThat(grant.isHeld()).isTrue();
+        assertOnlyIdentified(2);
+        assertThat(log.lines()).singleElement().asString().contains("10.0.0.3:3", OWN, OTHER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aNewClientTakesTheMajorityWhicheverNodeAnswersFirst(int foreign) {
+        assign(foreign, NAME, OTHER);
+        cluster.elect((foreign + 1) % 3);
+        assertThat(acquires(client)).isTrue();
+        assertOnlyIdentified(foreign);
+    }
+
+    @Test
+    void withoutAMajorityCallsFailAndNameBothClusters() {
+        cluster.kill(1);
+        assign(2, "staging", OTHER);
+        CompletableFuture<?> tried = lock.tryAcquireAsync(Duration.ZERO);
+        loop.advance(TTL);
+
+        assertThat(failureOf(tried)).hasMessageContainingAll("different clusters", OWN, OTHER);
+        assertThat(acquires(build(builder().cluster(NAME), 1))).isTrue();
+        assertThat(acquires(build(builder().cluster(OWN), 1))).isTrue();
+        cluster.restart(1);
+        assertThat(acquires(client)).isTrue();
+        assertOnlyIdentified(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"production", OTHER})
+    void anUnexpectedClusterIsNeverUsed(String expected) {
+        assertThat(acquires(build(builder().cluster(expected), 1))).isFalse();
+        assertOnlyIdentified(0);
+    }
+
+    @Test
+    void anImpossibleNameIsRejected() {
+        assertThatThrownBy(() -> builder().cluster("host:7401"))
+                .hasMessageContaining("neither a cluster name nor");
+    }
+
+    @Test
+    void nodesThatAreSilentOrHaveNotJoinedDoNotVote() {
+        assign(1, NAME, "");
+        cluster.nodes.get(2).unreachable = true;
+        assertThat(acquires(client)).isTrue();
+        assertOnlyIdentified(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {OWN, "disk of " + OWN})
+    void aSuccessorIsFollowedOnceTheLeaseHasEnded(String predecessor) {
+        grant();
+        loseTheCluster();
+        assign(1, NAME, OTHER, predecessor);
+        cluster.elect(1);
+        loop.advance(TTL.dividedBy(2));
+        assertOnlyIdentified(1);
+
+        assertThat(acquires(client)).isTrue();
+        assertThat(log.lines()).last().asString().contains("following", "restore");
+    }
+
+    @Test
+    void aSuccessorIsNotFollowedWhileTheOldClusterAnswersNorLeftForIt() {
+        grant();
+        loseTheCluster();
+        assign(1, NAME, OTHER, OWN);
+        cluster.elect(1);
+        cluster.restart(0);
+        assertThat(acquires(client)).isFalse();
+        cluster.kill(0);
+        assertThat(acquires(client)).isTrue();
+
+        cluster.kill(1);
+        cluster.restart(0);
+        cluster.restart(2);
+        cluster.elect(0);
+        loop.advance(TTL);
+        assertThat(acquires(client)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "raft-lock, 2, '', true",
+        "raft-lock, 1, '', false",
+        "staging, 3, '', false",
+        "raft-lock, 3, " + OWN + ", false"
+    })
+    void aNewBootstrapNeedsTheSameNameAndMostEndpoints(
+            String name, int nodes, String expected, boolean isFollowed) {
+        RaftLockClient running = build(builder().cluster(expected), 1);
+        grant(running.lock("k"));
+        loseTheCluster();
+        for (int node = 0; node < nodes; node++) {
+            assign(node, name, OTHER);
+        }
+        cluster.elect(0);
+        assertThat(acquires(running)).isEqualTo(isFollowed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void eachConnectionThroughOneEndpointIsJudged(int hostsOfName) {
+        assign(0, NAME, OTHER);
+        cluster.elect(1);
+        AtomicInteger turn = new AtomicInteger();
+        Transport roundRobin =
+                (address, listener) -> {
+                    if (!address.host().equals("locks")) {
+                        return cluster.connect(address, listener);
+                    }
+                    loop.execute(() -> listener.resolved(hostsOfName));
+                    return cluster.connect(
+                            cluster.nodes.get(turn.getAndIncrement() % 3).address, listener);
+                };
+        RaftLockClient balanced =
+                builder().endpoints("locks:7401").build(TestPlatform.of(loop, roundRobin, 1));
+        assertThat(acquires(balanced)).isTrue();
+        assertOnlyIdentified(0);
+
+        cluster.kill(1);
+        cluster.kill(2);
+        cluster.elect(0);
+        loop.advance(TTL);
+        assertThat(acquires(balanced)).as("one foreign backend").isFalse();
+        assign(1, NAME, OTHER);
+        assertThat(acquires(balanced)).as("a new cluster at most backends").isTrue();
+    }
+}
