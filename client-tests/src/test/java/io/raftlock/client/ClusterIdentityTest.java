@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import io.raftlock.client.internal.link.Transport;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterIdentity;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** A client chooses one cluster, and leaves it only for the cluster that has replaced it. */
 class ClusterIdentityTest extends SimulatedClient {
     private static final String NAME = "raft-lock";
-    private static final String OWN = "00000000-0000-0000-0000-000000000001";
+    private static final String OWN = "00000000-0000-0000-0000-00000000000a";
     private static final String OTHER = "00000000-0000-0000-0000-000000000002";
 
     @RegisterExtension final CaughtLog log = new CaughtLog("ClientCore", Level.WARN);
@@ -115,7 +117,7 @@ class ClusterIdentityTest extends SimulatedClient {
 
         assertThat(failureOf(tried)).hasMessageContainingAll("different clusters", OWN, OTHER);
         assertThat(acquires(build(builder().cluster(NAME), 1))).isTrue();
-        assertThat(acquires(build(builder().cluster(OWN), 1))).isTrue();
+        assertThat(acquires(build(builder().cluster(OWN.toUpperCase(Locale.ROOT)), 1))).isTrue();
         cluster.restart(1);
         assertThat(acquires(client)).isTrue();
         assertOnlyIdentified(2);
@@ -125,6 +127,36 @@ class ClusterIdentityTest extends SimulatedClient {
     @ValueSource(strings = {"production", OTHER})
     void anUnexpectedClusterIsNeverUsed(String expected) {
         assertThat(acquires(build(builder().cluster(expected), 1))).isFalse();
+        assertOnlyIdentified(0);
+    }
+
+    @Test
+    void aNameThatOldNodesCannotConfirmCausesOneWarning() {
+        cluster.version = 4;
+        assertThat(acquires(build(builder().cluster("production"), 1))).isTrue();
+        assertThat(log.lines()).singleElement().asString().contains("cannot verify", "production");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"locks:7401", "10.0.0.1:1,10.0.0.2:2,10.0.0.3:3"})
+    void aPromptForeignNodeDoesNotOutvoteSlowMembers(String endpoints) {
+        assign(0, NAME, OTHER);
+        cluster.elect(1);
+        cluster.responseWaits =
+                (response, push) ->
+                        response instanceof Response.Welcome welcome
+                                && !welcome.nodeId().equals("10.0.0.1:1");
+        CompletableFuture<LockGrant> grant =
+                builder()
+                        .endpoints(endpoints)
+                        .build(TestPlatform.of(loop, roundRobin(1), 1))
+                        .lock("k")
+                        .acquireAsync();
+        loop.advance(Duration.ofMillis(2_900));
+        cluster.letResponsesGo();
+        loop.advance(TTL);
+
+        assertThat(grant).isCompleted();
         assertOnlyIdentified(0);
     }
 
@@ -199,19 +231,12 @@ class ClusterIdentityTest extends SimulatedClient {
     void eachConnectionThroughOneEndpointIsJudged(int hostsOfName) {
         assign(0, NAME, OTHER);
         cluster.elect(1);
-        AtomicInteger turn = new AtomicInteger();
-        Transport roundRobin =
-                (address, listener) -> {
-                    if (!address.host().equals("locks")) {
-                        return cluster.connect(address, listener);
-                    }
-                    loop.execute(() -> listener.resolved(hostsOfName));
-                    return cluster.connect(
-                            cluster.nodes.get(turn.getAndIncrement() % 3).address, listener);
-                };
         RaftLockClient balanced =
-                builder().endpoints("locks:7401").build(TestPlatform.of(loop, roundRobin, 1));
+                builder()
+                        .endpoints("locks:7401")
+                        .build(TestPlatform.of(loop, roundRobin(hostsOfName), 1));
         assertThat(acquires(balanced)).isTrue();
+        assertThat(log.lines()).singleElement().asString().contains("locks:7401 (10.0.0.1:1)");
         assertOnlyIdentified(0);
 
         cluster.kill(1);
@@ -221,5 +246,17 @@ class ClusterIdentityTest extends SimulatedClient {
         assertThat(acquires(balanced)).as("one foreign backend").isFalse();
         assign(1, NAME, OTHER);
         assertThat(acquires(balanced)).as("a new cluster at most backends").isTrue();
+    }
+
+    /** Leads connections to the host "locks" to each node in turn. */
+    private Transport roundRobin(int hostsOfName) {
+        AtomicInteger turn = new AtomicInteger();
+        return (address, listener) -> {
+            if (!address.host().equals("locks")) {
+                return cluster.connect(address, listener);
+            }
+            loop.execute(() -> listener.resolved(hostsOfName));
+            return cluster.connect(cluster.nodes.get(turn.getAndIncrement() % 3).address, listener);
+        };
     }
 }

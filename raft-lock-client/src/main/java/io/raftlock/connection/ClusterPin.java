@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -39,15 +40,17 @@ public final class ClusterPin {
     }
 
     /**
-     * Returns the text without surrounding whitespace.
+     * Returns the text without surrounding whitespace, and an id in lower case.
      *
      * @throws IllegalArgumentException unless it is empty, a cluster name or a cluster id
      */
     public static String parse(String text) {
         String stripped = text.strip();
-        if (!stripped.isEmpty()
-                && !NAME.matcher(stripped).matches()
-                && !ID.matcher(stripped).matches()) {
+        String lowerCase = stripped.toLowerCase(Locale.ROOT);
+        if (ID.matcher(lowerCase).matches()) {
+            return lowerCase;
+        }
+        if (!stripped.isEmpty() && !NAME.matcher(stripped).matches()) {
             throw new IllegalArgumentException(
                     "\"%s\" is neither a cluster name nor a cluster id: use \"cluster\" from the nodes' configuration, or \"clusterId\" from \"raft-lock status --json\""
                             .formatted(text));
@@ -84,7 +87,19 @@ public final class ClusterPin {
      */
     public Optional<String> check(String address, ClusterIdentity cluster) {
         Optional<String> mismatch = mismatch(cluster);
-        mismatch.ifPresent(reason -> warnOnce("ignoring %s, which %s".formatted(address, reason)));
+        mismatch.ifPresent(
+                reason ->
+                        warnOnce(
+                                "ignoring %s, which %s"
+                                        .formatted(locate(address, cluster), reason)));
+        if (mismatch.isEmpty()
+                && cluster.isMember()
+                && !expected.isEmpty()
+                && (expectsId() ? cluster.id() : cluster.name()).isEmpty()) {
+            warnOnce(
+                    "cannot verify the expected cluster \"%s\", because a node is too old to report it; check the setting, which applies once the nodes are upgraded"
+                            .formatted(expected));
+        }
         return mismatch.isPresent() || cluster.isMember()
                 ? mismatch
                 : Optional.of("is starting, or has not joined a cluster");
@@ -111,7 +126,7 @@ public final class ClusterPin {
         return expectsId()
                 ? pinned == null
                         && differ(expected, cluster.id())
-                        && !expected.equals(cluster.name())
+                        && !expected.equalsIgnoreCase(cluster.name())
                 : differ(expected, cluster.name());
     }
 
@@ -164,5 +179,14 @@ public final class ClusterPin {
     static String describe(ClusterIdentity cluster) {
         String name = cluster.name().isEmpty() ? "" : "\"" + cluster.name() + "\" ";
         return (name + cluster.id()).strip().replaceAll("\\p{Cc}", "?");
+    }
+
+    /**
+     * Adds the node's own address, if it was reached through another, such as a load balancer's.
+     */
+    static String locate(String address, ClusterIdentity cluster) {
+        return cluster.address().isEmpty() || cluster.address().equals(address)
+                ? address
+                : "%s (%s)".formatted(address, cluster.address().replaceAll("\\p{Cc}", "?"));
     }
 }

@@ -17,13 +17,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Asks the nodes at several addresses which cluster they belong to, for at most a second. Confined
- * to the client's thread.
+ * Asks the nodes at several addresses which cluster they belong to, for a bounded time. Confined to
+ * the client's thread.
  *
  * @param <A> the type of an address, whose string form is {@code host:port}
  */
 final class ClusterSurvey<A> {
-    private static final Duration LIMIT = Duration.ofSeconds(1);
+    private static final Duration ROUND = Duration.ofSeconds(1);
+    private static final int ROUNDS_IF_MOST_ARE_SILENT = 3;
+    private static final int ROUNDS_BEHIND_BALANCER = 6;
 
     /**
      * With fewer hosts than the smallest redundant cluster has nodes, an address may be a load
@@ -32,13 +34,14 @@ final class ClusterSurvey<A> {
     private static final int SMALLEST_CLUSTER = 3;
 
     private static final int PROBES_PER_BALANCER = 5;
+    private static final int EXTRA_PROBES_PER_ROUND = 2;
 
     private final ClusterGate.Network<A> network;
     private final Predicate<ClusterSurvey<A>> isDecided;
     private final Consumer<ClusterSurvey<A>> onEnd;
     private final Map<A, Target> targets = new LinkedHashMap<>();
     private final List<Runnable> cleanUps = new ArrayList<>();
-    private int pendingProbes;
+    private int finishedRounds;
     private boolean hasEnded;
 
     ClusterSurvey(
@@ -56,8 +59,33 @@ final class ClusterSurvey<A> {
         Target first = targets.computeIfAbsent(firstAddress, Target::new);
         first.nodes.add(firstNode);
         first.probes = first.isIndirect() ? 0 : 1;
-        cleanUps.add(new ActiveTimeout(network, LIMIT, this::end)::cancel);
+        startRound();
+    }
+
+    private void startRound() {
+        cleanUps.add(new ActiveTimeout(network, ROUND, this::finishRound)::cancel);
         advance();
+    }
+
+    private void finishRound() {
+        finishedRounds++;
+        if (finishedRounds < maxRounds()) {
+            startRound();
+        } else {
+            end();
+        }
+    }
+
+    /**
+     * Waits longer if the missing answers could outvote the others, since an idle foreign node is
+     * often the fastest.
+     */
+    private int maxRounds() {
+        if (configured().anyMatch(target -> target.mayBeBalancer() && target.isPending())) {
+            return ROUNDS_BEHIND_BALANCER;
+        }
+        int silent = configured().mapToInt(target -> target.pendingProbes).sum();
+        return 2 * silent > configuredHosts() ? ROUNDS_IF_MOST_ARE_SILENT : 1;
     }
 
     private void advance() {
@@ -66,7 +94,7 @@ final class ClusterSurvey<A> {
         }
         if (!isDecided.test(this)) {
             targets.values().forEach(Target::probe);
-            if (pendingProbes > 0) {
+            if (targets.values().stream().anyMatch(Target::isPending)) {
                 return;
             }
         }
@@ -134,8 +162,9 @@ final class ClusterSurvey<A> {
     /** Names the cluster and the addresses at which it has answered. */
     String describe(ClusterIdentity cluster) {
         return targets.values().stream()
-                .filter(target -> count(target.nodes.stream(), cluster) > 0)
-                .map(target -> String.valueOf(target.address))
+                .flatMap(target -> target.locationsOf(cluster))
+                .distinct()
+                .sorted()
                 .collect(Collectors.joining(" and ", ClusterPin.describe(cluster) + " at ", ""));
     }
 
@@ -164,6 +193,7 @@ final class ClusterSurvey<A> {
         private final List<IdentifiedNode> nodes = new ArrayList<>();
         private int hosts = 1;
         private int probes;
+        private int pendingProbes;
 
         Target(A address) {
             this.address = address;
@@ -178,8 +208,22 @@ final class ClusterSurvey<A> {
             return isIndirect() && configuredHosts() < SMALLEST_CLUSTER;
         }
 
+        Stream<String> locationsOf(ClusterIdentity cluster) {
+            return nodes.stream()
+                    .map(IdentifiedNode::cluster)
+                    .filter(each -> each.id().equals(cluster.id()))
+                    .map(each -> ClusterPin.locate(String.valueOf(address), each));
+        }
+
+        boolean isPending() {
+            return pendingProbes > 0;
+        }
+
         void probe() {
-            int wanted = mayBeBalancer() ? PROBES_PER_BALANCER : hosts;
+            int wanted =
+                    mayBeBalancer()
+                            ? PROBES_PER_BALANCER + EXTRA_PROBES_PER_ROUND * finishedRounds
+                            : hosts;
             while (probes < wanted) {
                 pendingProbes++;
                 cleanUps.add(network.probe(address, probes++ == 0, this));
