@@ -115,8 +115,13 @@ public final class ClusterPin {
         if (pinned != null
                 && (differ(pinned.id(), cluster.id()) || differ(pinned.name(), cluster.name()))) {
             return Optional.of(
-                    "belongs to cluster %s, not to %s"
-                            .formatted(describe(cluster), describe(pinned)));
+                    "belongs to cluster %s, not to %s%s"
+                            .formatted(
+                                    describe(cluster),
+                                    describe(pinned),
+                                    expectsId()
+                                            ? "; if it has replaced that one, update the expected id and restart"
+                                            : ""));
         }
         return Optional.empty();
     }
