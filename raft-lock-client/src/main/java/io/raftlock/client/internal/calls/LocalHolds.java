@@ -124,7 +124,7 @@ final class LocalHolds implements Lender {
     void rememberLostHold(Hold lostHold) {
         if (lostHolds.size() >= pruneThreshold) {
             lostHolds.removeIf(hold -> !hold.isReliedOn());
-            pruneThreshold = MIN_PRUNE_THRESHOLD + 2 * lostHolds.size();
+            pruneThreshold = MIN_PRUNE_THRESHOLD + lostHolds.size() + lostHolds.size() / 8;
         }
         if (lostHold.isReliedOn()) {
             lostHolds.add(lostHold);

@@ -7,18 +7,14 @@ import io.raftlock.client.internal.base.LockKey;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.hold.Holder;
+import io.raftlock.client.internal.locks.ThreadHolds.ReentrantHold;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.ProtocolLimits;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -28,23 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ThreadOwner {
     private final long number;
     private final OwedUnlocks owedUnlocks;
-    private final Map<LockKey, ReentrantHold> holds = new HashMap<>();
-
-    /** The held locks that the client caches. The cluster does not know which thread holds them. */
-    private final Set<LockKey> cachedLocks = new LinkedHashSet<>();
-
-    /** Maps the name of each lock that is held as part of a lock set to the set's key. */
-    private final Map<LockName, LockKey> lockSetsByMember = new HashMap<>();
-
-    /** A hold and its reentrancy count. */
-    private static final class ReentrantHold {
-        private final Hold hold;
-        private int holdCount = 1;
-
-        ReentrantHold(Hold hold) {
-            this.hold = hold;
-        }
-    }
+    private final ThreadHolds holds = new ThreadHolds();
 
     /**
      * Creates the state of one thread.
@@ -122,14 +102,7 @@ final class ThreadOwner {
 
     void addHold(LockKey lock, Hold hold) {
         hold.setHolder(Holder.thisThread());
-        holds.put(lock, new ReentrantHold(hold));
-        if (hold.cached() != null) {
-            cachedLocks.add(lock);
-        }
-        boolean isLockSet = lock.isSet();
-        if (isLockSet) {
-            lock.names().forEach(name -> lockSetsByMember.put(name, lock));
-        }
+        holds.add(lock, hold);
     }
 
     /**
@@ -140,18 +113,19 @@ final class ThreadOwner {
      * @throws LockLostException if it has lost such a hold and the loss has not been reported yet
      */
     void requireNoOverlap(LockKey requestedLock) {
-        boolean involvesLockSet = !lockSetsByMember.isEmpty() || requestedLock.isSet();
+        boolean involvesLockSet = holds.hasLockSet() || requestedLock.isSet();
         if (!requestedLock.mode().equals(LockMode.MUTEX) || !involvesLockSet) {
             return;
         }
         for (LockName name : requestedLock.names()) {
             LockKey heldLock =
-                    lockSetsByMember.getOrDefault(name, new LockKey(name, LockMode.MUTEX));
+                    Objects.requireNonNullElse(
+                            holds.lockSetOf(name), new LockKey(name, LockMode.MUTEX));
             LockLostException loss = takeUnreportedLoss(heldLock);
             if (loss != null) {
                 throw loss;
             }
-            if (holds.containsKey(heldLock)) {
+            if (holds.get(heldLock) != null) {
                 throw Errors.overlap(name, heldLock, requestedLock);
             }
         }
@@ -179,13 +153,7 @@ final class ThreadOwner {
      * obtained it from the cluster.
      */
     List<Long> cachedAcquireNumbers() {
-        if (cachedLocks.isEmpty()) {
-            return List.of();
-        }
-        return cachedLocks.stream()
-                .limit(ProtocolLimits.MAX_HOLDS_IN_USE)
-                .map(lock -> Objects.requireNonNull(holds.get(lock)).hold.number())
-                .toList();
+        return holds.cachedAcquireNumbers();
     }
 
     /**
@@ -250,17 +218,8 @@ final class ThreadOwner {
         if (entry.holdCount > 0) {
             return null;
         }
-        forget(lock);
-        return entry.hold;
-    }
-
-    private void forget(LockKey lock) {
         holds.remove(lock);
-        cachedLocks.remove(lock);
-        boolean isLockSet = lock.isSet();
-        if (isLockSet) {
-            lock.names().forEach(lockSetsByMember::remove);
-        }
+        return entry.hold;
     }
 
     /**
@@ -268,7 +227,7 @@ final class ThreadOwner {
      */
     private void markLossReported(LockKey lock, int unlocksLeft, LossReason loss) {
         ReentrantHold entry = holds.get(lock);
-        forget(lock);
+        holds.remove(lock);
         if (entry != null) {
             entry.hold.markTold();
         }
