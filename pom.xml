@@ -106,6 +106,9 @@
     <sisu.version>1.0.1</sisu.version>
     <skipTests>false</skipTests>
     <slf4j.version>2.0.20</slf4j.version>
+    <!-- The oldest minor version that the starter supports, and its version of Spring. -->
+    <spring-boot-oldest.version>3.2.12</spring-boot-oldest.version>
+    <spring-oldest.version>6.1.15</spring-oldest.version>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.2.1</spring-boot4.version>
     <spring.version>6.2.19</spring.version>

@@ -152,7 +152,9 @@
           </ignoredUnusedDeclaredDependencies>
           <ignoredUsedUndeclaredDependencies combine.children="append">
             <d>io.raftlock:raft-lock-client</d>
+            <d>jakarta.annotation:jakarta.annotation-api</d>
             <d>jakarta.persistence:jakarta.persistence-api</d>
+            <d>org.mockito:mockito-core</d>
             <d>org.springframework*:*</d>
           </ignoredUsedUndeclaredDependencies>
         </configuration>

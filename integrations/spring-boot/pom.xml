@@ -205,6 +205,8 @@
             <d>org.springframework.boot:spring-boot-starter-*</d>
           </ignoredUnusedDeclaredDependencies>
           <ignoredUsedUndeclaredDependencies combine.children="append">
+            <d>jakarta.annotation:jakarta.annotation-api</d>
+            <d>org.mockito:mockito-core</d>
             <d>org.slf4j:slf4j-api</d>
             <d>org.springframework*:*</d>
           </ignoredUsedUndeclaredDependencies>
@@ -212,4 +214,180 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- Tests with older versions of Spring Boot, except in the quick tier and when -Dtest selects tests. -->
+      <id>older-spring-boot</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Exclusion, rollback, shutdown and the startup checks on the oldest supported version. -->
+                <id>spring-boot-3.2</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportsDirectory>${project.build.directory}/spring-boot-3.2-reports</reportsDirectory>
+                  <reportNameSuffix>spring-boot-3.2</reportNameSuffix>
+                  <forkCount>1</forkCount>
+                  <includes combine.self="override">
+                    <include>**/ActuatorTest.java</include>
+                    <include>**/BareCallsTest.java</include>
+                    <include>**/BootVersionTest.java</include>
+                    <include>**/LockedTest.java</include>
+                    <include>**/LockedTransactionTest.java</include>
+                    <include>**/ShutdownTest.java</include>
+                  </includes>
+                  <systemPropertyVariables>
+                    <expected.boot.version>${spring-boot-oldest.version}</expected.boot.version>
+                  </systemPropertyVariables>
+                  <classpathDependencyExcludes combine.self="override">
+                    <classpathDependencyExclude>org.springframework*:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>ch.qos.logback:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>com.fasterxml.jackson.*:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>com.zaxxer:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>org.apache.logging.log4j:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>org.yaml:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>org.apache.tomcat.embed:*</classpathDependencyExclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-starter-actuator</artifactId>
+                      <version>${spring-boot-oldest.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-starter-jdbc</artifactId>
+                      <version>${spring-boot-oldest.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-test-autoconfigure</artifactId>
+                      <version>${spring-boot-oldest.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>org.springframework</groupId>
+                      <artifactId>spring-test</artifactId>
+                      <version>${spring-oldest.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-starter-web</artifactId>
+                      <version>${spring-boot-oldest.version}</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Locks, but cannot check a commit. -->
+                <id>spring-boot-3.1</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportsDirectory>${project.build.directory}/spring-boot-3.1-reports</reportsDirectory>
+                  <reportNameSuffix>spring-boot-3.1</reportNameSuffix>
+                  <forkCount>1</forkCount>
+                  <includes combine.self="override">
+                    <include>**/BootVersionTest.java</include>
+                  </includes>
+                  <systemPropertyVariables>
+                    <expected.boot.version>3.1.12</expected.boot.version>
+                    <org.springframework.boot.logging.LoggingSystem>none</org.springframework.boot.logging.LoggingSystem>
+                  </systemPropertyVariables>
+                  <classpathDependencyExcludes combine.self="override">
+                    <classpathDependencyExclude>org.springframework*:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>org.apache.tomcat.embed:*</classpathDependencyExclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-autoconfigure</artifactId>
+                      <version>3.1.12</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-test</artifactId>
+                      <version>3.1.12</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Does not find the auto-configuration. -->
+                <id>spring-boot-2.6</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportsDirectory>${project.build.directory}/spring-boot-2.6-reports</reportsDirectory>
+                  <reportNameSuffix>spring-boot-2.6</reportNameSuffix>
+                  <forkCount>1</forkCount>
+                  <includes combine.self="override">
+                    <include>**/BootVersionTest.java</include>
+                  </includes>
+                  <systemPropertyVariables>
+                    <expected.boot.version>2.6.15</expected.boot.version>
+                    <org.springframework.boot.logging.LoggingSystem>none</org.springframework.boot.logging.LoggingSystem>
+                  </systemPropertyVariables>
+                  <classpathDependencyExcludes combine.self="override">
+                    <classpathDependencyExclude>org.springframework*:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>org.apache.tomcat.embed:*</classpathDependencyExclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-autoconfigure</artifactId>
+                      <version>2.6.15</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-test</artifactId>
+                      <version>2.6.15</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>fast</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>spring-boot-3.2</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>spring-boot-3.1</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>spring-boot-2.6</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -2,6 +2,8 @@ raft-lock:
   endpoints: 127.0.0.1:7401, 127.0.0.1:7402, 127.0.0.1:7403
   # Without a limit, an outage of the cluster would block every request thread.
   locked.max-wait: 5s
+  # Refuses to start if a @Locked method would run without its lock, or a property is misspelled.
+  strict: true
 
 spring:
   application.name: accounts

@@ -69,7 +69,7 @@ class ShutdownTest {
         }
     }
 
-    /** The starter closes the client with a time limit before beans are destroyed. */
+    /** An application may close the client with a time limit before beans are destroyed. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theJobStillFreesItsLock(boolean closesClientFirst) throws InterruptedException {

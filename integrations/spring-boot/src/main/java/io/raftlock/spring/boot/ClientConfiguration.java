@@ -9,11 +9,10 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -66,9 +65,13 @@ class ClientConfiguration {
     }
 
     @Bean
-    @ConditionalOnSingleCandidate(RaftLockClient.class)
-    ClientShutdown raftLockClientShutdown(RaftLockClient client, ApplicationContext context) {
-        return new ClientShutdown(client, context);
+    ClientShutdown raftLockClientShutdown(
+            ConfigurableApplicationContext context,
+            RunningCalls runningCalls,
+            ObjectProvider<RaftLockClient> client) {
+        // With lazy initialization too, the client checks its settings and connects at startup.
+        client.ifUnique(created -> {});
+        return new ClientShutdown(context, runningCalls);
     }
 
     @Bean(UnboundedWaitWarning.BEAN_NAME)

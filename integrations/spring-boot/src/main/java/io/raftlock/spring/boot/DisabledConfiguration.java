@@ -16,7 +16,7 @@ import org.springframework.util.ClassUtils;
 /** Keeps methods with {@link Locked} from running unlocked while the starter is turned off. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnProperty(name = "raft-lock.enabled", havingValue = "false")
-@Import(LockedConfiguration.AutoProxies.class)
+@Import(ProxyConfiguration.class)
 class DisabledConfiguration {
 
     @Bean

@@ -16,9 +16,13 @@ final class KnownProperties {
     static final List<Class<?>> RECORDS =
             List.of(RaftLockProperties.class, LockedProperties.class, EmbeddedNodeProperties.class);
 
-    /** Only conditions read these. */
+    /** These are read one by one, before any record is bound. */
     private static final List<String> SWITCHES =
-            List.of("raft-lock.enabled", "raft-lock.embedded.enabled", TemporaryNode.PROPERTY);
+            List.of(
+                    "raft-lock.enabled",
+                    "raft-lock.embedded.enabled",
+                    TemporaryNode.PROPERTY,
+                    StartupErrors.STRICT);
 
     private final List<PropertyName> values = new ArrayList<>();
     private final List<PropertyName> maps = new ArrayList<>();

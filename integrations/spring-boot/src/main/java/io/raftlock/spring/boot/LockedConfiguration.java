@@ -3,38 +3,42 @@ package io.raftlock.spring.boot;
 import io.raftlock.client.RaftLockClient;
 
 import org.springframework.aop.MethodBeforeAdvice;
-import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
-import org.springframework.core.type.AnnotationMetadata;
 
 import java.util.Objects;
 
 /** The advice that runs methods with {@link Locked} under their locks. */
 @Configuration(proxyBeanMethods = false)
-@Import(LockedConfiguration.AutoProxies.class)
+@Import(ProxyConfiguration.class)
 class LockedConfiguration {
 
     /** Outside of {@code @Transactional} and {@code @Cacheable}, which have the lowest. */
     private static final int DEFAULT_ORDER = Ordered.LOWEST_PRECEDENCE - 1000;
 
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static RunningCalls raftLockRunningCalls() {
+        return new RunningCalls();
+    }
+
     /** Made before most other beans, so it must not need any of them. */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static DefaultPointcutAdvisor raftLockLockedAdvisor(
-            ConfigurableBeanFactory beanFactory, Environment environment) {
+            ConfigurableBeanFactory beanFactory,
+            Environment environment,
+            RunningCalls runningCalls) {
         LockedProperties properties = LockedProperties.of(environment);
         LockedMethods methods = new LockedMethods(beanFactory, properties);
         DefaultPointcutAdvisor advisor =
@@ -43,6 +47,7 @@ class LockedConfiguration {
                         new LockedInterceptor(
                                 methods,
                                 beanFactory.getBeanProvider(RaftLockClient.class),
+                                runningCalls,
                                 properties.freshPersistenceContext()));
         advisor.setOrder(Objects.requireNonNullElse(properties.order(), DEFAULT_ORDER));
         return advisor;
@@ -76,15 +81,6 @@ class LockedConfiguration {
                 @Qualifier("raftLockLockedAdvisor") DefaultPointcutAdvisor locked) {
             MethodBeforeAdvice clear = (method, arguments, target) -> MyBatisSessions.clearCaches();
             return new DefaultPointcutAdvisor(locked.getPointcut(), clear);
-        }
-    }
-
-    /** Makes sure that advisors are applied, also with {@code spring.aop.auto=false}. */
-    static class AutoProxies implements ImportBeanDefinitionRegistrar {
-        @Override
-        public void registerBeanDefinitions(
-                AnnotationMetadata importing, BeanDefinitionRegistry registry) {
-            AopConfigUtils.registerAutoProxyCreatorIfNecessary(registry);
         }
     }
 }

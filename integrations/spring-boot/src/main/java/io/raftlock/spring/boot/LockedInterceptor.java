@@ -23,6 +23,7 @@ final class LockedInterceptor implements MethodInterceptor {
 
     private final LockedMethods methods;
     private final ObjectProvider<RaftLockClient> client;
+    private final RunningCalls runningCalls;
     private final @Nullable PersistenceContexts persistenceContexts;
     private final @Nullable FinishedTransactionWarning finishedTransactions =
             HAS_TRANSACTIONS ? new FinishedTransactionWarning() : null;
@@ -30,9 +31,11 @@ final class LockedInterceptor implements MethodInterceptor {
     LockedInterceptor(
             LockedMethods methods,
             ObjectProvider<RaftLockClient> client,
+            RunningCalls runningCalls,
             boolean freshPersistenceContext) {
         this.methods = methods;
         this.client = client;
+        this.runningCalls = runningCalls;
         this.persistenceContexts =
                 HAS_JPA ? new PersistenceContexts(freshPersistenceContext) : null;
     }
@@ -88,7 +91,7 @@ final class LockedInterceptor implements MethodInterceptor {
                         ? CompletableFuture.completedFuture(null)
                         : null;
             }
-            try {
+            try (Scope running = runningCalls.enter()) {
                 return switch (method.result()) {
                     case VALUE -> run(hold, invocation, invocation::proceed);
                     case STREAM ->

@@ -15,10 +15,11 @@ import org.springframework.util.ObjectUtils;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * Logs the names, never the values, of properties under {@code raft-lock} that nothing binds. As a
- * post-processor it runs before any bean is created, and so before the client connects.
+ * Reports the names, never the values, of properties under {@code raft-lock} that nothing binds. As
+ * a post-processor it runs before any bean is created, and so before the client connects.
  */
 final class UnknownProperties implements BeanFactoryPostProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(UnknownProperties.class);
@@ -56,7 +57,28 @@ final class UnknownProperties implements BeanFactoryPostProcessor {
                 }
             }
         }
+        if (!unknown.isEmpty() && StartupErrors.isStrict(environment)) {
+            throw new StartupException(
+                    unknown.stream()
+                            .map(name -> describe(name, "is not allowed"))
+                            .collect(Collectors.joining(" ", "With raft-lock.strict, ", "")),
+                    "Correct the name, or remove the setting.");
+        }
         unknown.forEach(this::report);
+    }
+
+    private String describe(PropertyName name, String consequence) {
+        PropertyName nearest = known.nearest(name);
+        String message =
+                name.isVariable()
+                        ? "unknown environment variable %s %s; did you mean %s?"
+                                .formatted(name, consequence, nearest.asVariable())
+                        : "unknown property %s %s; did you mean %s?"
+                                .formatted(name, consequence, nearest);
+        return name.isBelow(EMBEDDED)
+                ? "%s Other settings of the node belong under %s.options"
+                        .formatted(message, EMBEDDED)
+                : message;
     }
 
     private boolean isMistake(PropertyName name, PropertySource<?> source) {
@@ -73,18 +95,11 @@ final class UnknownProperties implements BeanFactoryPostProcessor {
 
     private void report(PropertyName name) {
         PropertyName nearest = known.nearest(name);
-        String message =
-                name.isVariable()
-                        ? "unknown environment variable %s is ignored; did you mean %s?"
-                                .formatted(name, nearest.asVariable())
-                        : "unknown property %s is ignored; did you mean %s?"
-                                .formatted(name, nearest);
+        String message = describe(name, "is ignored");
         boolean isAboutTls =
                 name.hasWord("tls")
                         || (nearest.hasWord("tls") && name.similarity(nearest) > SIMILAR);
-        if (name.isBelow(EMBEDDED)) {
-            LOG.warn("{} Other settings of the node belong under {}.options", message, EMBEDDED);
-        } else if (isAboutTls && isTlsLeftOff()) {
+        if (!name.isBelow(EMBEDDED) && isAboutTls && isTlsLeftOff()) {
             LOG.error(
                     "{} No other property enables TLS, so the client's requests and any secret are"
                             + " sent unencrypted, unless your code enables it",

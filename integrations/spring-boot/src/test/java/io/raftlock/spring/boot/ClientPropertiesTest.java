@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -20,6 +21,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 import java.io.IOException;
@@ -40,6 +42,40 @@ class ClientPropertiesTest {
     @Configuration
     @EnableAutoConfiguration
     static class Program {}
+
+    static class SecondClient {
+        @Bean(defaultCandidate = false)
+        @Qualifier("reporting") RaftLockClient reportingLocks() {
+            return RaftLockClient.builder()
+                    .endpoints(TestNode.endpoint())
+                    .clientName("second")
+                    .build();
+        }
+
+        @Bean
+        String injectedName(@Qualifier("reporting") RaftLockClient client) {
+            return nameOf(client);
+        }
+
+        @Locked("first")
+        String lockedName(RaftLockClient observer) {
+            return observer.describe("first").orElseThrow().clientName();
+        }
+    }
+
+    @Test
+    void aSecondClientDoesNotReplaceTheStartersClient() {
+        runner.withUserConfiguration(SecondClient.class)
+                .withPropertyValues("raft-lock.client-name=first")
+                .run(
+                        context -> {
+                            RaftLockClient second =
+                                    context.getBean("reportingLocks", RaftLockClient.class);
+                            assertThat(context.getBean("injectedName")).isEqualTo("second");
+                            assertThat(context.getBean(SecondClient.class).lockedName(second))
+                                    .isEqualTo("first");
+                        });
+    }
 
     @Test
     void theClientHasTheNameOfTheProgram() {

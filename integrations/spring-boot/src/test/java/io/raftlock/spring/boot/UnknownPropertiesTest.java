@@ -1,6 +1,7 @@
 package io.raftlock.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.RaftLockClient;
 
@@ -58,6 +59,23 @@ class UnknownPropertiesTest {
                 .lines()
                 .filter(line -> line.contains("UnknownProperties"))
                 .toList();
+    }
+
+    @Test
+    void aStrictApplicationStopsWithAllUnknownNamesAndNoValue(CapturedOutput output) {
+        Map<String, String> settings =
+                Map.of(
+                        "RAFTLOCK_STRICT",
+                        "true",
+                        "raft-lock.tls.ca",
+                        VALUE,
+                        "RAFTLOCK_ENDPOINT",
+                        VALUE);
+
+        assertThatThrownBy(() -> check(settings, output))
+                .hasMessageContainingAll("raft-lock.tls.authority", "RAFTLOCK_ENDPOINTS")
+                .hasMessageNotContaining(VALUE);
+        assertThat(check(Map.of("raft-lock.strict", "true"), output)).isEmpty();
     }
 
     @ParameterizedTest
