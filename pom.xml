@@ -96,6 +96,7 @@
     <!-- The sources whose public types get Javadoc. -->
     <public.api>**/*.java</public.api>
     <reactor.version>3.6.18</reactor.version>
+    <redisson.version>3.52.0</redisson.version>
     <repository.url/>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <selenium.version>4.35.0</selenium.version>
@@ -753,6 +754,7 @@
         <module>client-tests</module>
         <module>chaos-tests</module>
         <module>integrations/spring-boot-4</module>
+        <module>integrations/migration-tests</module>
         <module>examples/spring-boot</module>
         <module>consumer-tests</module>
       </modules>

@@ -60,6 +60,35 @@ class ComingFromPageTest extends ThreadedClient {
     }
 
     @Test
+    void aLeaseThatIsLeftToExpire() {
+        AcquireOptions once = AcquireOptions.defaults().minHold(Duration.ofSeconds(5));
+        for (int submission = 0; submission < 2; submission++) {
+            lock.tryAcquire(Duration.ZERO, once)
+                    .ifPresent(
+                            grant -> {
+                                try (grant) {
+                                    work();
+                                }
+                            });
+        }
+        assertThat(done).hasSize(1);
+    }
+
+    @Test
+    void reentryWithANewLeaseAndACautiousUnlock() throws Exception {
+        lock.lockWith(AcquireOptions.defaults().maxHold(Duration.ofHours(1)));
+        lock.lock();
+        lock.extend(Duration.ofSeconds(30));
+        lock.unlock();
+        lock.extend(Duration.ofMillis(100));
+        awaitOnLoop(() -> !server.isHeld("k"));
+
+        if (lock.isHeldByCurrentThread()) lock.unlock();
+
+        assertThat(lock.tryLock(2, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
     void grants() throws Exception {
         lock = client.lock("orders/42");
         lock.acquire().release();

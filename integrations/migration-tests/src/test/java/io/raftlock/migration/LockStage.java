@@ -1,0 +1,7 @@
+package io.raftlock.migration;
+
+enum LockStage {
+    OLD,
+    BOTH,
+    NEW
+}

@@ -1,0 +1,29 @@
+package io.raftlock.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The manual shows the classes that this module tests. */
+class RecipesPageTest {
+    @ParameterizedTest
+    @CsvSource({
+        "switching.md, LockStage",
+        "switching.md, SwitchingLocks",
+        "switching.md, SwitchingKeys",
+        "switching.md, BothLockProviders",
+        "coming-from.md, RaftLockExecutor"
+    })
+    void thePageHasTheTestedCode(String page, String type) throws IOException {
+        String source =
+                Files.readString(Path.of("src/test/java/io/raftlock/migration", type + ".java"));
+
+        assertThat(Files.readString(Path.of("../../docs", page)))
+                .containsIgnoringWhitespaces(source.replaceAll("(?m)^(package|import) .*", ""));
+    }
+}
