@@ -59,6 +59,12 @@ public final class UpgradeCommand implements Callable<Integer> {
                     "hold that commit's log format: upgrade, roll back, upgrade again and finalize")
     private int heldFormat;
 
+    @Option(
+            names = "--current-client",
+            description = "use the client of this build; not for commits of version 0.1")
+    @SuppressWarnings("UnusedVariable") // the script chooses the class path
+    private boolean usesCurrentClient;
+
     /** Runs the command and ends the process with its exit code. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new UpgradeCommand()).execute(arguments));
