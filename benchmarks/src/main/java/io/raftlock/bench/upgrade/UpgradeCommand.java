@@ -7,6 +7,7 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response.NodeStatus;
+import io.raftlock.server.format.Formats;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -188,7 +189,8 @@ public final class UpgradeCommand implements Callable<Integer> {
                     lead(upgraded, leader, current);
                 }
             }
-            if (heldFormat != 0) {
+            // Without a newer format, no upgrade is pending.
+            if (heldFormat != 0 && heldFormat < Formats.NEWEST) {
                 finalizeUpgrade(current);
             }
             cluster.command(current, "backup", backupFile(folder, "after"));
