@@ -7,6 +7,7 @@ import com.baomidou.lock.LockTemplate;
 import com.baomidou.lock.spring.boot.autoconfigure.Lock4jProperties;
 
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
 import io.raftlock.test.InMemoryCluster;
 
 import org.junit.jupiter.api.AutoClose;
@@ -19,13 +20,14 @@ import java.util.List;
 /** The executor of docs/coming-from.md, behind lock4j's own template. */
 class Lock4jTest {
     @AutoClose private final InMemoryCluster cluster = new InMemoryCluster();
+    private final RaftLockClient own = cluster.newClient();
     private final RaftLockClient other = cluster.newClient();
     private final LockTemplate template = new LockTemplate();
 
     @BeforeEach
     void configure() throws Exception {
         template.setProperties(new Lock4jProperties());
-        template.setExecutors(List.of(new RaftLockExecutor(cluster.newClient())));
+        template.setExecutors(List.of(new RaftLockExecutor(own)));
         template.afterPropertiesSet();
     }
 
@@ -40,6 +42,19 @@ class Lock4jTest {
 
         assertThat(other.lock("orders/42").tryLock()).isTrue();
         assertThat(template.lock("orders/42", 60_000, 100)).isNull();
+    }
+
+    @Test
+    void aLockThatIsLeftToExpireCanBeTakenAgain() {
+        assertThat(template.lock("submit", 60_000, 10_000)).isNotNull();
+
+        cluster.advance(Duration.ofHours(1));
+        Await.until(
+                "the client knows of the expiry",
+                Duration.ofSeconds(30),
+                () -> own.lock("submit").remaining().isZero());
+
+        assertThat(template.lock("submit", 60_000, 10_000)).isNotNull();
     }
 
     @Test

@@ -30,6 +30,7 @@ class RaftLockExecutor extends AbstractLockExecutor<DistributedLock> {
             options = options.maxHold(Duration.ofMillis(expire));
         }
         DistributedLock lock = client.lock(key);
+        lock.holdCount(); // dismisses the loss of a hold that was left to expire
         try {
             return obtainLockInstance(
                     lock.tryLock(Duration.ofMillis(acquireTimeout), options), lock);
@@ -41,10 +42,11 @@ class RaftLockExecutor extends AbstractLockExecutor<DistributedLock> {
 
     @Override
     public boolean releaseLock(String key, String value, DistributedLock lock) {
-        if (!lock.isHeldByCurrentThread()) {
+        try {
+            lock.unlock();
+            return true;
+        } catch (IllegalMonitorStateException lost) {
             return false;
         }
-        lock.unlock();
-        return true;
     }
 }

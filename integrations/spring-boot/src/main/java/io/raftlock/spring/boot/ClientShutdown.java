@@ -119,9 +119,10 @@ final class ClientShutdown implements SmartLifecycle, ApplicationListener<Contex
         }
         if (!clients.isEmpty() && System.nanoTime() - deadlineNanos >= 0) {
             LOG.warn(
-                    "some locks were still held after {} ms, when the client closed; a bean that"
-                            + " releases one when it is destroyed must depend on the client",
-                    longestMillis);
+                    "some locks were still held after {} ms, when the client closed; raise {}, or, if"
+                            + " a bean releases one when it is destroyed, inject the client into that bean",
+                    longestMillis,
+                    PHASE_TIMEOUT);
         }
     }
 

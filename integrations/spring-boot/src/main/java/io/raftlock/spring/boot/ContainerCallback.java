@@ -8,6 +8,8 @@ import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
 
 import java.lang.reflect.Method;
@@ -100,9 +102,12 @@ enum ContainerCallback {
         return method.getName().startsWith("set") && method.getParameterCount() == 1;
     }
 
+    /** Unlike an injection method, a lifecycle method is also called if it is overridden. */
     private static boolean hasLifecycleAnnotation(Method method, String simpleName) {
+        MergedAnnotations annotations =
+                MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
         return Stream.of("jakarta.annotation.", "javax.annotation.")
-                .anyMatch(prefix -> AnnotatedElementUtils.isAnnotated(method, prefix + simpleName));
+                .anyMatch(prefix -> annotations.isPresent(prefix + simpleName));
     }
 
     private static boolean implementsMethodOf(Class<?> type, Method method, Class<?> beanClass) {

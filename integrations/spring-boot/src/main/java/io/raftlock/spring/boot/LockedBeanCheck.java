@@ -131,7 +131,7 @@ final class LockedBeanCheck
                     "Declare it with @Bean or registerBean instead of registerSingleton.");
         }
         return new MissingProxy(
-                "the bean \"%s\" has no proxy: it is an aspect, an advice or a post-processor, or was created early for one"
+                "the bean \"%s\" has no proxy: it is an aspect, an advice, a post-processor or a @TestBean, or was created early for one of these"
                         .formatted(name),
                 "Move the method to an ordinary bean, and inject that into such beans with @Lazy or"
                         + " ObjectProvider.");

@@ -6,6 +6,7 @@ import io.raftlock.client.RaftLockClient;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.ClassUtils;
 
@@ -71,6 +72,9 @@ final class LockedInterceptor implements MethodInterceptor {
     @SuppressWarnings("try") // the resource is there to be closed
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         LockedMethod method = methodOf(invocation);
+        if (isLeftToInnerProxy(method, invocation)) {
+            return invocation.proceed();
+        }
         LockRequest request = requestOf(invocation);
         if (finishedTransactions != null) {
             finishedTransactions.check(invocation);
@@ -106,6 +110,20 @@ final class LockedInterceptor implements MethodInterceptor {
                 return null;
             }
         }
+    }
+
+    /**
+     * A second auto-proxy creator, as in Apache Shiro's usual setup, gives a bean two proxies. If
+     * the inner one can reenter the lock, both take it, so that it encloses all other advice.
+     */
+    private static boolean isLeftToInnerProxy(LockedMethod method, MethodInvocation invocation) {
+        Object target = invocation.getThis();
+        if (!(target instanceof Advised) || !LockedProxies.interceptsLocked(target)) {
+            return false;
+        }
+        return method.result() == ResultKind.FUTURE
+                || method.kind().isSemaphore()
+                || LockedProxies.runsAsynchronously(target, invocation.getMethod());
     }
 
     @SuppressWarnings("try") // the resource is there to be closed

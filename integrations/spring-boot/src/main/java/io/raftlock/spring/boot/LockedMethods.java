@@ -17,6 +17,7 @@ import org.springframework.util.ReflectionUtils;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -76,7 +77,11 @@ final class LockedMethods extends StaticMethodMatcherPointcut {
         if (!(locked.getSource() instanceof Method annotated)) {
             return null;
         }
-        requireProxied(specific, targetClass);
+        // The methods of a JDK proxy, such as a repository, are final, but its interfaces are
+        // proxied.
+        if (!Proxy.isProxyClass(specific.getDeclaringClass())) {
+            requireProxied(specific, targetClass);
+        }
         LockedMethod found =
                 LockedMethod.parse(
                         annotated,

@@ -111,6 +111,19 @@ class BareCallsTest {
         }
     }
 
+    static class Base {
+        @PostConstruct
+        void work() {}
+    }
+
+    static class Overriding extends Base {
+        @Override
+        @Locked("bare")
+        void work() {
+            recordCall();
+        }
+    }
+
     @Lazy
     static class LazilyConstructed extends Constructed {}
 
@@ -279,6 +292,7 @@ class BareCallsTest {
     static Stream<Arguments> bareCalls() {
         return Stream.of(
                 arguments(Constructed.class, "Constructed.work", "ApplicationReadyEvent"),
+                arguments(Overriding.class, "Overriding.work", "ApplicationReadyEvent"),
                 arguments(Initializing.class, "afterPropertiesSet", "ApplicationReadyEvent"),
                 arguments(InitMethod.class, "Plain.work", "ApplicationReadyEvent"),
                 arguments(Injected.class, "Injected.work", "ApplicationReadyEvent"),
