@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 
+import io.raftlock.client.internal.link.Address;
 import io.raftlock.client.internal.link.Transport;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
@@ -246,6 +247,87 @@ class ClusterIdentityTest extends SimulatedClient {
         assertThat(acquires(balanced)).as("one foreign backend").isFalse();
         assign(1, NAME, OTHER);
         assertThat(acquires(balanced)).as("a new cluster at most backends").isTrue();
+    }
+
+    private RaftLockClient behindBalancer(RaftLockClient.Builder builder, Transport balancer) {
+        return builder.endpoints("locks:7401").build(TestPlatform.of(loop, balancer, 1));
+    }
+
+    private void assignAlone(int node, String id, String... predecessors) {
+        String address = cluster.nodes.get(node).address.toString();
+        cluster.nodes.get(node).identity =
+                new ClusterIdentity(
+                        NAME, id, true, address, List.of("disk"), List.of(predecessors));
+        cluster.restart(node);
+        cluster.elect(node);
+    }
+
+    private void assertNotLostToOneForeignBackend(RaftLockClient balanced) {
+        loseTheCluster();
+        assignAlone(0, OTHER);
+        loop.advance(TTL);
+        assertThat(acquires(balanced)).isFalse();
+    }
+
+    @Test
+    void oneForeignBackendDoesNotReplaceAClusterThatWasRecoveredOnOneNode() {
+        RaftLockClient balanced = behindBalancer(builder(), roundRobin(1));
+        assertThat(acquires(balanced)).isTrue();
+        loseTheCluster();
+        assignAlone(1, "00000000-0000-0000-0000-000000000003", OWN);
+        loop.advance(TTL);
+        assertThat(acquires(balanced)).isTrue();
+
+        assertNotLostToOneForeignBackend(balanced);
+    }
+
+    @Test
+    void norOneThatHasGrownFromOneNode() {
+        cluster.killAll();
+        assignAlone(1, OWN);
+        RaftLockClient balanced = behindBalancer(builder(), roundRobin(1));
+        assertThat(acquires(balanced)).isTrue();
+        server.setMembers(cluster.endpoints());
+        loop.advance(TTL);
+
+        assertNotLostToOneForeignBackend(balanced);
+    }
+
+    @Test
+    void aForeignBackendDoesNotEndTheAllowanceOfTheFirstTry() {
+        assign(0, NAME, OTHER);
+        assign(1, NAME, OTHER);
+        cluster.elect(2);
+        RaftLockClient balanced = behindBalancer(builder().cluster(OWN), roundRobin(1));
+
+        CompletableFuture<Optional<LockGrant>> tried =
+                balanced.lock("k").tryAcquireAsync(Duration.ofMillis(50));
+        loop.advance(TTL);
+
+        assertThat(valueOf(tried)).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void credentialsReachAnOldLeaderThroughABalancerThatAlternatesBetweenTwoNodes(int leader) {
+        cluster.version = 4;
+        cluster.elect(leader);
+        server.addUser("billing", "secret");
+        AtomicInteger turn = new AtomicInteger();
+        Transport balancerOnly =
+                (address, listener) ->
+                        cluster.connect(
+                                address.host().equals("locks")
+                                        ? cluster.nodes.get(turn.getAndIncrement() % 2).address
+                                        : new Address("nobody", 1),
+                                listener);
+
+        assertThat(
+                        acquires(
+                                behindBalancer(
+                                        builder().credentials(new Credentials("billing", "secret")),
+                                        balancerOnly)))
+                .isTrue();
     }
 
     /** Leads connections to the host "locks" to each node in turn. */

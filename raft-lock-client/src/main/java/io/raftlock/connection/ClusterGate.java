@@ -5,7 +5,9 @@ import io.raftlock.protocol.Response.ClusterIdentity;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -26,15 +28,21 @@ public final class ClusterGate<A> {
      */
     private static final long PAUSE_AFTER_SURVEY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** Covers one search for the leader through a load balancer. */
+    private static final long VOUCHING_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final ClusterPin pin;
     private final Network<A> network;
     private final BooleanSupplier mayChangeCluster;
     private final List<Runnable> awaitingSurvey = new ArrayList<>();
+    private final Map<A, Voucher> vouchers = new HashMap<>();
     private @Nullable ClusterSurvey<A> runningSurvey;
     private @Nullable Runnable cancelPause;
 
     /** Why the last survey chose no cluster. */
     private String disagreement = "";
+
+    private record Voucher(ClusterIdentity cluster, Runnable cancelExpiry) {}
 
     /** The client's addresses and connections. */
     public interface Network<A> extends ActiveTimeout.Timers {
@@ -89,6 +97,30 @@ public final class ClusterGate<A> {
             runningSurvey = new ClusterSurvey<>(network, this::isDecided, this::conclude);
             runningSurvey.start(address, node);
         }
+    }
+
+    /**
+     * Lets the next few connections to a load balancer send their credentials at once, after it has
+     * led to an accepted node that is too old to take them later. Another anonymous connection
+     * would prove nothing about the one after it, and pairs of connections can make a round-robin
+     * balancer skip the leader every time.
+     */
+    public void vouchFor(A address, IdentifiedNode oldNode) {
+        if (!oldNode.cluster().address().equals(String.valueOf(address))) {
+            vouchers.computeIfAbsent(
+                    address,
+                    same ->
+                            new Voucher(
+                                    oldNode.cluster(),
+                                    network.schedule(
+                                            () -> vouchers.remove(address), VOUCHING_NANOS)));
+        }
+    }
+
+    /** Returns the cluster id that {@link #vouchFor} has accepted at the address, if any. */
+    public @Nullable String vouchedIdAt(A address) {
+        Voucher voucher = vouchers.get(address);
+        return voucher != null && pin.isSetTo(voucher.cluster) ? voucher.cluster.id() : null;
     }
 
     private boolean needsSurvey(ClusterIdentity cluster) {
@@ -172,7 +204,7 @@ public final class ClusterGate<A> {
                                                 cluster ->
                                                         !pin.expectsId()
                                                                 && survey.occupiesEndpoints(
-                                                                        cluster, pin.memberCount()))
+                                                                        cluster, pin.mostMembers()))
                                         .findFirst())
                 .ifPresent(pin::follow);
     }
@@ -186,5 +218,6 @@ public final class ClusterGate<A> {
             runningSurvey.cancel();
         }
         awaitingSurvey.clear();
+        vouchers.values().forEach(voucher -> voucher.cancelExpiry.run());
     }
 }

@@ -28,6 +28,9 @@ public final class ClusterPin {
     private final Set<String> warnings = new HashSet<>();
     private @Nullable ClusterIdentity pinned;
 
+    /** Never shrinks, because a restored cluster starts with one member and then grows again. */
+    private int mostMembers;
+
     /**
      * Creates a pin that is not set yet.
      *
@@ -64,6 +67,12 @@ public final class ClusterPin {
         if (!isSetTo(cluster) || !cluster.name().isEmpty()) {
             pinned = cluster;
         }
+        recordMembers(cluster.disks().size());
+    }
+
+    /** Records how many members the cluster has now. */
+    public void recordMembers(int count) {
+        mostMembers = Math.max(mostMembers, count);
     }
 
     boolean isSet() {
@@ -74,8 +83,8 @@ public final class ClusterPin {
         return pinned != null && pinned.id().equals(cluster.id());
     }
 
-    int memberCount() {
-        return pinned == null ? 0 : pinned.disks().size();
+    int mostMembers() {
+        return mostMembers;
     }
 
     boolean expectsId() {
@@ -165,7 +174,7 @@ public final class ClusterPin {
                                 isPredecessorOf(successor)
                                         ? " through a restore or recovery"
                                         : " at its addresses; if it was bootstrapped again, its fencing tokens have started over"));
-        pinned = successor;
+        set(successor);
     }
 
     void warnOnce(String warning) {

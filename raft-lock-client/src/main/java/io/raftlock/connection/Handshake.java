@@ -49,8 +49,18 @@ public final class Handshake {
     }
 
     public Handshake(Request.Hello hello, Owner owner) {
+        this(hello, owner, null);
+    }
+
+    /**
+     * Creates a handshake.
+     *
+     * @param acceptedId if not null, the handshake begins with the second connection
+     */
+    public Handshake(Request.Hello hello, Owner owner, @Nullable String acceptedId) {
         this.hello = hello;
         this.owner = owner;
+        this.acceptedId = acceptedId;
     }
 
     /** Called each time that a socket has connected. */

@@ -331,6 +331,10 @@ public final class LeaderLink {
 
     private void fail(Attempt attempt, String reason) {
         endpoints.cannotServe(attempt.address);
+        abandon(attempt, reason);
+    }
+
+    private void abandon(Attempt attempt, String reason) {
         endpoints.failed(attempt.address, reason, loop.nanoTime());
         if (attempt.isConfirmedLeader && attempt.connection.isBroken()) {
             redials.leaderLost(loop.nanoTime());
@@ -486,6 +490,12 @@ public final class LeaderLink {
             fail(this, reason);
         }
 
+        /** The next connection through a load balancer may well reach a member. */
+        @Override
+        public void rejected(String reason) {
+            abandon(this, reason);
+        }
+
         @Override
         public void denied(Response.Refused refused) {
             fail(this, FailureText.of(refused));
@@ -545,6 +555,7 @@ public final class LeaderLink {
         @Override
         public void onMembersReported(List<Address> members) {
             endpoints.learnMembers(members, address);
+            settings.cluster().recordMembers(members.size());
         }
 
         private void resume() {

@@ -137,6 +137,13 @@ final class NodeConnection implements Transport.Listener {
         void onMembersReported(List<Address> members);
 
         void pushed(Response response);
+
+        /**
+         * Called instead of {@link #failed} if the node is not a member of the client's cluster.
+         */
+        default void rejected(String reason) {
+            failed(reason);
+        }
     }
 
     NodeConnection(
@@ -151,7 +158,9 @@ final class NodeConnection implements Transport.Listener {
 
     void open(Transport transport, Address address) {
         restartHandshakeTimer(CONNECT_NANOS, "no connection");
-        handshake = new Handshake(hello, new HandshakeOwner(transport, address));
+        handshake =
+                new Handshake(
+                        hello, new HandshakeOwner(transport, address), gate.vouchedIdAt(address));
         connection = transport.connect(address, this);
     }
 
@@ -398,6 +407,7 @@ final class NodeConnection implements Transport.Listener {
     private final class HandshakeOwner implements Handshake.Owner {
         private final Transport transport;
         private final Address address;
+        private @Nullable IdentifiedNode identifiedNode;
         private long responseNanos;
 
         HandshakeOwner(Transport transport, Address address) {
@@ -418,6 +428,7 @@ final class NodeConnection implements Transport.Listener {
 
         @Override
         public void reconnect() {
+            gate.vouchFor(address, Objects.requireNonNull(identifiedNode));
             Objects.requireNonNull(connection).close();
             restartHandshakeTimer(CONNECT_NANOS, "no connection");
             connection = transport.connect(address, NodeConnection.this);
@@ -426,13 +437,14 @@ final class NodeConnection implements Transport.Listener {
         @Override
         public void identified(IdentifiedNode node) {
             timer.cancel();
+            identifiedNode = node;
             gate.judge(
                     address,
                     node,
                     objection -> {
                         if (!isClosed) {
                             objection.ifPresentOrElse(
-                                    owner::failed, Objects.requireNonNull(handshake)::proceed);
+                                    owner::rejected, Objects.requireNonNull(handshake)::proceed);
                         }
                     });
         }
