@@ -167,6 +167,11 @@ final class ConnectionOptions {
 
     /** Returns the name or id of the expected cluster, or an empty string for any. */
     String cluster() {
+        if (cluster != null && cluster.isBlank()) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "--cluster is empty: give a name or an id, or omit the option");
+        }
         try {
             return ClusterPin.parse(
                     cluster == null ? variable(CLUSTER_VARIABLE).orElse("") : cluster);

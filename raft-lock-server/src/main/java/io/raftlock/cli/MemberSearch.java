@@ -55,8 +55,10 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
         if (report.nodeStatuses().isEmpty()) {
             return new CommandException(
                     ExitCode.NO_LEADER,
-                    "no node answers, so start them or correct the addresses"
-                            + describeUnreachable(report));
+                    report.unexpectedCluster()
+                            .orElse(
+                                    "no node answers, so start them or correct the addresses"
+                                            + describeUnreachable(report)));
         }
         List<String> outdatedNames = outdatedNodes(report);
         if (!outdatedNames.isEmpty()) {

@@ -20,7 +20,11 @@ record Redundancy(StatusReport previousReport, StatusReport currentReport) {
     Optional<String> whyUnsafe(NodeAnswer node) {
         if (currentReport.leader().isEmpty()) {
             return Optional.of(
-                    currentReport.split().map(ClusterSplit::text).orElse("there is no leader"));
+                    currentReport
+                            .split()
+                            .map(ClusterSplit::text)
+                            .or(currentReport::unexpectedCluster)
+                            .orElse("there is no leader"));
         }
         return whyNotCounted(node)
                 .map(why -> "%s %s".formatted(node.label(), why))

@@ -42,6 +42,16 @@ record StatusReport(List<NodeAnswer> answers) {
                         .toList());
     }
 
+    /** Describes the first node that was ignored because it is not in the expected cluster. */
+    Optional<String> unexpectedCluster() {
+        return answers.stream()
+                .filter(NodeAnswer.Down.class::isInstance)
+                .map(NodeAnswer.Down.class::cast)
+                .filter(node -> node.kind() == NoAnswerException.Kind.WRONG_CLUSTER)
+                .map(node -> node.label() + " " + node.why())
+                .findFirst();
+    }
+
     List<Endpoint> endpoints() {
         return answers.stream().map(NodeAnswer::endpoint).toList();
     }

@@ -201,6 +201,16 @@ class StatusReportTest {
                 .contains("\"state\" : \"JOINING\"");
     }
 
+    @Test
+    void withoutALeaderAMovedMemberIsPointedToRecover() {
+        Endpoint moved = new Endpoint(N1.name(), N3.address(), N3.raftAddress());
+
+        assertThat(
+                        StatusText.render(
+                                report(withMembers(up(moved, "UNINITIALIZED", 0, "", 0, "00", 0)))))
+                .anySatisfy(line -> assertThat(line).contains("n1 has moved", "raft-lock recover"));
+    }
+
     private static NodeAnswer withMembers(NodeAnswer answer) {
         NodeAnswer.Up up = (NodeAnswer.Up) answer;
         return new NodeAnswer.Up(

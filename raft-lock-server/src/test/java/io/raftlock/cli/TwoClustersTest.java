@@ -196,6 +196,10 @@ class TwoClustersTest {
             assertThat(shell.run("status", "--endpoints", n1.client, "--cluster", "staging"))
                     .isEqualTo(1);
             assertThat(shell.out()).contains("not to the expected \"staging\"");
+            assertThat(shell.run("check", "n1", "--endpoints", n1.client, "--cluster", "staging"))
+                    .isEqualTo(1);
+            assertThat(shell.err()).contains("not to the expected \"staging\"");
+            assertThat(shell.run("status", "--endpoints", n1.client, "--cluster", "")).isEqualTo(2);
         }
     }
 
