@@ -205,6 +205,17 @@ class ArchitectureTest {
                     .allowEmptyShould(true);
 
     @ArchTest
+    static final ArchRule oneClassReachesIntoTheEngine =
+            noClasses()
+                    .that()
+                    .resideInAPackage(RAFT)
+                    .and()
+                    .doNotHaveSimpleName("PrivateMember")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("java.lang.reflect");
+
+    @ArchTest
     static final ArchRule rocksDbStoresTheLogAndTheHistory =
             noClasses()
                     .that()

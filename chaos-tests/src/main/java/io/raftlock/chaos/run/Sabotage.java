@@ -140,8 +140,8 @@ public final class Sabotage {
                             "A_STUCK_LEADER_STAYS",
                             List.of(
                                     new SourceChange(
-                                            "raft/progress/GiveWayRule",
-                                            "better.size() > voters / 2",
+                                            "raft/progress/HandoverRule",
+                                            "majority > view.voterCount() / 2",
                                             "false"))),
                     Map.entry(
                             "HEALTH_IGNORES_STALLS",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import io.raftlock.harness.mutation.Mutation;
 import io.raftlock.harness.mutation.SourceChange;
 import io.raftlock.server.mutation.CostBug;
+import io.raftlock.server.raft.progress.PlantedHandoverBugsTest;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -40,6 +41,12 @@ class BugPatchesTest {
     @ParameterizedTest
     @EnumSource
     void aStallMatchesOnce(PlantedStallsTest.Bug bug) {
+        assertMatchesOnce(bug, bug.change());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aHandoverBugMatchesOnce(PlantedHandoverBugsTest.Bug bug) {
         assertMatchesOnce(bug, bug.change());
     }
 

@@ -304,9 +304,8 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         @Override
         public void start() {
             super.start();
-            PrivateField future = PrivateField.of(this, LocalSnapshotCopier.class, "future");
-            transfer = (Future<?>) future.get();
-            future.set(CompletableFuture.completedFuture(true));
+            transfer = (Future<?>) PrivateMember.COPIER_FUTURE.get(this);
+            PrivateMember.COPIER_FUTURE.set(this, CompletableFuture.completedFuture(true));
         }
 
         @Override

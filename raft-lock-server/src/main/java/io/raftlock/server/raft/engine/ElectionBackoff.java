@@ -42,8 +42,7 @@ public final class ElectionBackoff implements VoteStorage.Listener {
     @Override
     public void saving(long term) {
         if (term != lastTerm) {
-            long commitIndex =
-                    PrivateField.of(node, "ballotBox").nestedField("lastCommittedIndex").getLong();
+            long commitIndex = EnginePositions.committed(node);
             failedTerms =
                     commitIndex == lastCommitIndex ? Math.min(failedTerms + 1, MAX_DOUBLINGS) : 0;
             lastCommitIndex = commitIndex;
@@ -65,10 +64,10 @@ public final class ElectionBackoff implements VoteStorage.Listener {
         // After voting for another candidate, this node must wait for the extended timeout before
         // starting its own election. The engine measures the base timeout from this timestamp, so
         // move it forward by the difference. The winner's first heartbeat overwrites it.
-        PrivateField.of(node, "lastLeaderTimestamp").set(nowMillis + timeoutMillis - baseMillis);
+        PrivateMember.LAST_LEADER_TIMESTAMP.set(node, nowMillis + timeoutMillis - baseMillis);
     }
 
     private RepeatedTimer voteTimer() {
-        return (RepeatedTimer) PrivateField.of(node, "voteTimer").get();
+        return (RepeatedTimer) PrivateMember.VOTE_TIMER.get(node);
     }
 }

@@ -7,31 +7,21 @@ import com.alipay.sofa.jraft.Node;
  * so it never blocks, and values may be slightly out of date. Thread-safe.
  */
 public final class EnginePositions {
+    private final Node node;
     private final CheckedStorage storage;
-    private final PrivateField term;
-    private final PrivateField lastLogIndex;
-    private final PrivateField commitIndex;
-    private final PrivateField appliedIndex;
-    private final PrivateField applyingIndex;
-    private final PrivateField snapshotIndex;
 
     public EnginePositions(Node node, CheckedStorage storage) {
+        this.node = node;
         this.storage = storage;
-        term = PrivateField.of(node, "currTerm");
-        lastLogIndex = PrivateField.of(node, "logManager").nestedField("lastLogIndex");
-        commitIndex = PrivateField.of(node, "ballotBox").nestedField("lastCommittedIndex");
-        appliedIndex = PrivateField.of(node, "fsmCaller").nestedField("lastAppliedIndex");
-        applyingIndex = PrivateField.of(node, "fsmCaller").nestedField("applyingIndex");
-        snapshotIndex = PrivateField.of(node, "snapshotExecutor").nestedField("lastSnapshotIndex");
     }
 
     public long term() {
-        return term.getLong();
+        return PrivateMember.TERM.getLong(node);
     }
 
     /** Returns the last index of the log, including entries that are only in memory. */
     public long appended() {
-        return lastLogIndex.getLong();
+        return PrivateMember.LAST_LOG_INDEX.getLong(PrivateMember.LOG_MANAGER.get(node));
     }
 
     /** Returns the last index that is on disk, in the log or in a snapshot. */
@@ -41,7 +31,11 @@ public final class EnginePositions {
 
     /** Returns the commit index. */
     public long committed() {
-        return commitIndex.getLong();
+        return committed(node);
+    }
+
+    static long committed(Node node) {
+        return PrivateMember.COMMIT_INDEX.getLong(PrivateMember.BALLOT_BOX.get(node));
     }
 
     /**
@@ -49,7 +43,10 @@ public final class EnginePositions {
      * which waits for a whole batch.
      */
     public long applied() {
-        return Math.max(appliedIndex.getLong(), applyingIndex.getLong() - 1);
+        Object caller = PrivateMember.FSM_CALLER.get(node);
+        return Math.max(
+                PrivateMember.APPLIED_INDEX.getLong(caller),
+                PrivateMember.APPLYING_INDEX.getLong(caller) - 1);
     }
 
     /**
@@ -57,6 +54,6 @@ public final class EnginePositions {
      * the next snapshot is taken.
      */
     public long snapshot() {
-        return snapshotIndex.getLong();
+        return PrivateMember.SNAPSHOT_INDEX.getLong(PrivateMember.SNAPSHOT_EXECUTOR.get(node));
     }
 }

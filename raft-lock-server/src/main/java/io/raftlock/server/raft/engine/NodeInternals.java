@@ -29,6 +29,7 @@ public final class NodeInternals {
 
     /** Creates a node, first registering its address as the engine requires. */
     public static Node create(String cluster, PeerId id) {
+        PrivateMember.resolveAll();
         NodeManager.getInstance().addAddress(id.getEndpoint());
         return RaftServiceFactory.createRaftNode(cluster, id);
     }

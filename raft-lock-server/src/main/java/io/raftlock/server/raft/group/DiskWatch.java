@@ -11,23 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
- * Watches the disk that holds the log, and transfers leadership while the disk is nearly full. It
- * has a dedicated thread, since checks and transfers can block.
- *
- * <p>A node stops when it cannot write its log. A leader therefore gives up leadership early, while
- * some space remains.
- *
- * <p>The other nodes' disks may be just as full. Transfers therefore back off, so that leadership
- * does not keep circulating.
+ * Watches the free space of the disk that holds the log. It has a dedicated thread, since a check
+ * can block.
  */
 final class DiskWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
 
-    static final Duration INITIAL_BACKOFF = Duration.ofSeconds(2);
-    static final Duration MAX_BACKOFF = Duration.ofMinutes(10);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
@@ -45,8 +36,6 @@ final class DiskWatch implements AutoCloseable {
     private final FreeSpace space;
     private final long lowBytes;
 
-    private final BooleanSupplier isLeading;
-    private final BooleanSupplier transferLeadership;
     private final CountDownLatch closeSignal = new CountDownLatch(1);
     private final Thread thread = new Thread(this::run, "raft-disk");
 
@@ -55,32 +44,15 @@ final class DiskWatch implements AutoCloseable {
     // Owned by the watch's thread.
     private boolean hasLastCheckFailed;
 
-    private long lastTransferNanos;
-
-    /**
-     * The backoff after the last transfer, or zero if none was attempted since space became low.
-     */
-    private Duration backoff = Duration.ZERO;
-
     /**
      * Creates a watch that is not yet started.
      *
      * @param lowBytes the threshold for low disk space, or 0 for none
-     * @param transferLeadership returns whether another member took leadership; takes a few seconds
-     *     at most
      */
-    DiskWatch(
-            Path directory,
-            FreeSpace space,
-            long lowBytes,
-            BooleanSupplier isLeading,
-            BooleanSupplier transferLeadership) {
+    DiskWatch(Path directory, FreeSpace space, long lowBytes) {
         this.directory = directory;
         this.space = space;
         this.lowBytes = lowBytes;
-
-        this.isLeading = isLeading;
-        this.transferLeadership = transferLeadership;
         thread.setDaemon(true);
     }
 
@@ -108,22 +80,14 @@ final class DiskWatch implements AutoCloseable {
     private void run() {
         try {
             do {
-                check(System.nanoTime());
+                check();
             } while (!closeSignal.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException stop) {
             LOG.debug("The disk watch has stopped");
         }
     }
 
-    /** Checks the disk once, and transfers leadership if that is due. */
-    void check(long nowNanos) {
-        checkSpace();
-        if (lastReading.isLow() && isLeading.getAsBoolean() && isTransferDue(nowNanos)) {
-            transferLeadership(nowNanos);
-        }
-    }
-
-    private void checkSpace() {
+    void check() {
         try {
             checkSpace(space.bytes());
             hasLastCheckFailed = false;
@@ -142,9 +106,8 @@ final class DiskWatch implements AutoCloseable {
         boolean isLow = freeBytes < (wasLow ? lowBytes + lowBytes / 4 : lowBytes);
         lastReading = new DiskSpace(freeBytes, isLow);
         if (isLow && !wasLow) {
-            backoff = Duration.ZERO;
             LOG.warn(
-                    "disk space is low: {} free for {}, less than {}; this node transfers"
+                    "disk space is low: {} free for {}, less than {}; this node avoids"
                             + " leadership, and stops when its disk is full: make room",
                     lastReading.free(),
                     directory,
@@ -155,30 +118,5 @@ final class DiskWatch implements AutoCloseable {
                     lastReading.free(),
                     directory);
         }
-    }
-
-    private boolean isTransferDue(long nowNanos) {
-        return backoff.isZero() || nowNanos - lastTransferNanos >= backoff.toNanos();
-    }
-
-    private void transferLeadership(long nowNanos) {
-        lastTransferNanos = nowNanos;
-        backoff = nextBackoff(backoff);
-        boolean isTransferred = transferLeadership.getAsBoolean();
-        String reason = lastReading.free() + " of disk space free";
-        if (isTransferred) {
-            LOG.info("transferred leadership: {}", reason);
-        } else {
-            LOG.warn(
-                    "no other member took over leadership: {}; the next attempt is in {} s, if"
-                            + " this node still leads",
-                    reason,
-                    backoff.toSeconds());
-        }
-    }
-
-    private static Duration nextBackoff(Duration backoff) {
-        Duration doubledBackoff = backoff.isZero() ? INITIAL_BACKOFF : backoff.multipliedBy(2);
-        return doubledBackoff.compareTo(MAX_BACKOFF) < 0 ? doubledBackoff : MAX_BACKOFF;
     }
 }

@@ -6,6 +6,9 @@ import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
+import io.raftlock.protocol.MemberState;
+import io.raftlock.protocol.Response.ClusterView;
+import io.raftlock.protocol.Response.MemberView;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.metrics.GroupMetrics;
 import io.raftlock.server.raft.Polling;
@@ -16,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,6 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Tracks, confirms and transfers the leadership of the group. Thread-safe. */
 final class GroupLeadership {
@@ -50,6 +53,7 @@ final class GroupLeadership {
     private final Function<Endpoint, String> memberIdAt;
     private final GroupMetrics metrics;
     private final AtomicBoolean isTransferRequested = new AtomicBoolean();
+    private volatile List<String> successors = List.of();
 
     /**
      * Creates the leadership tracker for a node.
@@ -63,6 +67,7 @@ final class GroupLeadership {
             Proposer proposer,
             Supplier<@Nullable Node> node,
             Function<Endpoint, String> memberIdAt,
+            Supplier<ClusterView> view,
             Executor callbacks) {
         this.nodeId = settings.nodeId();
         this.hint = new LeaderHint(nodeId, memberIdAt);
@@ -71,27 +76,39 @@ final class GroupLeadership {
         this.callbacks = callbacks;
         this.leadershipTransfer = new LeadershipTransfer(this::isLedByAnother);
         this.memberIdAt = memberIdAt;
-        PeerWatch watch = new PeerWatch(this::peerReachability, callbacks);
-        metrics =
-                new GroupMetrics(() -> isLeading() ? watch.peers() : Collections.emptySortedMap());
+        metrics = new GroupMetrics(() -> peerReachability(view.get()));
     }
 
     GroupMetrics metrics() {
         return metrics;
     }
 
-    /** Returns whether each other voter answers this leader, by id. May block. */
-    private SortedMap<String, Boolean> peerReachability() {
+    /** Returns whether each other voter answers, by id. Empty unless this node leads. */
+    private SortedMap<String, Boolean> peerReachability(ClusterView view) {
         SortedMap<String, Boolean> peers = new TreeMap<>();
-        Node engine = node.get();
-        if (engine != null) {
-            List<PeerId> alivePeers = LeadershipTransfer.aliveVoters(engine);
-            if (!alivePeers.isEmpty()) {
-                voters(engine).forEach((id, peer) -> peers.put(id, alivePeers.contains(peer)));
-                peers.remove(nodeId);
+        for (MemberView peer : isLeading() ? view.members() : List.<MemberView>of()) {
+            MemberState state = peer.member().state();
+            if (state == MemberState.VOTER || state == MemberState.LEAVING) {
+                peers.put(peer.member().addresses().id(), peer.isReachable());
             }
         }
+        peers.remove(nodeId);
         return peers;
+    }
+
+    /** Sets the order in which a transfer without a target tries the other voters. */
+    void setSuccessors(List<String> ids) {
+        successors = ids;
+    }
+
+    /** Returns the other voters, best successor first. One that has just been added comes last. */
+    private List<PeerId> candidates(Node engine) {
+        SortedMap<String, PeerId> voters = voters(engine);
+        return Stream.concat(successors.stream(), voters.keySet().stream())
+                .distinct()
+                .filter(id -> !id.equals(nodeId))
+                .flatMap(id -> Stream.ofNullable(voters.get(id)))
+                .toList();
     }
 
     private SortedMap<String, PeerId> voters(Node engine) {
@@ -181,7 +198,8 @@ final class GroupLeadership {
      */
     boolean transfer(BooleanSupplier deadlinePassed) {
         Node engine = node.get();
-        return engine == null || leadershipTransfer.transfer(engine, deadlinePassed);
+        return engine == null
+                || leadershipTransfer.transfer(engine, candidates(engine), deadlinePassed);
     }
 
     /** See {@link RaftGroup#transferLeadership(String, Consumer)}. */
@@ -217,7 +235,7 @@ final class GroupLeadership {
         if (voters(engine).size() == 1) {
             return Optional.of(nodeId + " is the only voter: add a member that can take over");
         }
-        return leadershipTransfer.transfer(engine, Polling.deadlineIn(LeadershipTransfer.TIMEOUT))
+        return transfer(Polling.deadlineIn(LeadershipTransfer.TIMEOUT))
                 ? Optional.empty()
                 : Optional.of(
                         "no other member took over in time: check their status, and try again");
@@ -247,6 +265,8 @@ final class GroupLeadership {
     /** Like {@link #transfer}, for a node that is about to stop. */
     boolean transferBeforeStop(BooleanSupplier deadlinePassed) {
         Node engine = node.get();
-        return engine == null || leadershipTransfer.transferBeforeStop(engine, deadlinePassed);
+        return engine == null
+                || leadershipTransfer.transferBeforeStop(
+                        engine, candidates(engine), deadlinePassed);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlock.server.raft.group;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.protocol.MembershipChange;
@@ -24,8 +25,10 @@ import io.raftlock.server.raft.transport.PeerPings;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -84,6 +87,13 @@ final class GroupMembers implements LogListener, AutoCloseable {
         return currentViews == null
                 ? MemberViews.NONE
                 : currentViews.of(appliedOrSaved(appliedMembership));
+    }
+
+    SortedMap<String, PeerId> voters(Membership appliedMembership) {
+        MemberViews currentViews = views;
+        return currentViews == null
+                ? Collections.emptySortedMap()
+                : currentViews.voters(appliedOrSaved(appliedMembership));
     }
 
     Optional<Lineage> lineage() {

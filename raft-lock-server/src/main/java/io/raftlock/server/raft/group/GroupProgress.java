@@ -1,20 +1,22 @@
 package io.raftlock.server.raft.group;
 
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.entity.PeerId;
 
 import io.raftlock.protocol.Response;
 import io.raftlock.server.log.Leadership;
+import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.raft.Failures;
 import io.raftlock.server.raft.engine.Engine;
+import io.raftlock.server.raft.engine.EngineElections;
 import io.raftlock.server.raft.engine.EnginePositions;
 import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.GroupSettings;
-import io.raftlock.server.raft.membership.MemberViews;
 import io.raftlock.server.raft.progress.ProgressWatch;
 import io.raftlock.server.raft.progress.Sample;
 import io.raftlock.server.raft.progress.WatchedNode;
 import io.raftlock.server.raft.storage.DiskSpace;
+import io.raftlock.server.raft.transport.PeerPings;
 import io.raftlock.server.raft.transport.Replication;
 import io.raftlock.server.raft.transport.TransportSettings;
 
@@ -23,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
-import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -43,7 +45,7 @@ final class GroupProgress implements AutoCloseable {
     private final Proposer proposer;
     private final GroupLeadership leadership;
     private final ReplicatedState state;
-    private final Supplier<Response.ClusterView> view;
+    private final GroupMembers members;
     private final Supplier<DiskSpace> disk;
     private final ScheduledExecutorService executor = Engine.progress();
 
@@ -59,13 +61,13 @@ final class GroupProgress implements AutoCloseable {
             Proposer proposer,
             GroupLeadership leadership,
             ReplicatedState state,
-            Supplier<Response.ClusterView> view,
+            GroupMembers members,
             Supplier<DiskSpace> disk) {
         this.settings = settings;
         this.proposer = proposer;
         this.leadership = leadership;
         this.state = state;
-        this.view = view;
+        this.members = members;
         this.disk = disk;
     }
 
@@ -76,16 +78,16 @@ final class GroupProgress implements AutoCloseable {
     }
 
     void start(Node node, EnginePositions log, TransportSettings transport, Failures failures) {
-        RunningNode runningNode = new RunningNode(node, log, transport.replication());
+        RunningNode runningNode = new RunningNode(node, log, transport);
         ProgressWatch currentWatch =
-                new ProgressWatch(
-                        settings.nodeId(), runningNode, transport.pings(), System.nanoTime());
+                new ProgressWatch(settings.nodeId(), runningNode, transport, System.nanoTime());
         watch = currentWatch;
         term = log::term;
         Runnable check =
                 () -> {
                     try {
                         currentWatch.check(System.nanoTime());
+                        leadership.setSuccessors(currentWatch.successors());
                         runningNode.postponeSnapshotsIfNeeded();
                     } catch (RuntimeException | Error failure) {
                         // The node would otherwise report its last health forever.
@@ -138,13 +140,17 @@ final class GroupProgress implements AutoCloseable {
     private final class RunningNode implements WatchedNode {
         private final Node node;
         private final EnginePositions log;
+        private final EngineElections elections;
         private final Replication replication;
+        private final PeerPings pings;
         private final SnapshotPostponement postponement = new SnapshotPostponement();
 
-        RunningNode(Node node, EnginePositions log, Replication replication) {
+        RunningNode(Node node, EnginePositions log, TransportSettings transport) {
             this.node = node;
             this.log = log;
-            this.replication = replication;
+            elections = new EngineElections(node);
+            replication = transport.replication();
+            pings = transport.pings();
         }
 
         /**
@@ -159,7 +165,7 @@ final class GroupProgress implements AutoCloseable {
                                     replication.isFollowerCatchingUp(),
                                     snapshotIndex,
                                     System.nanoTime())
-                            && !disk.get().isLow();
+                            && !isLowOnDisk();
             node.getOptions()
                     .setSnapshotLogIndexMargin(
                             isPostponed ? Integer.MAX_VALUE : settings.tuning().snapshotMargin());
@@ -167,8 +173,13 @@ final class GroupProgress implements AutoCloseable {
 
         @Override
         public Sample sample() {
+            // Read the term first: a leader steps down before it adopts a higher one.
+            long currentTerm = log.term();
             return new Sample(
+                    currentTerm,
                     NodeInternals.leads(node),
+                    leadership.isLeading(),
+                    Math.max(0, -elections.timeoutLeftMillis()),
                     proposer.outstanding() > 0,
                     log.appended(),
                     log.synced(),
@@ -187,8 +198,21 @@ final class GroupProgress implements AutoCloseable {
         }
 
         @Override
-        public Map<String, Endpoint> voters() {
-            return MemberViews.voters(view.get());
+        public SortedMap<String, PeerId> voters() {
+            return members.voters(state.membership());
+        }
+
+        @Override
+        public List<String> misaddressed() {
+            return members.view(state.membership()).members().stream()
+                    .filter(ClusterHealth::hasAddressMismatch)
+                    .map(member -> member.member().addresses().id())
+                    .toList();
+        }
+
+        @Override
+        public boolean isLowOnDisk() {
+            return disk.get().isLow();
         }
 
         @Override
@@ -209,13 +233,32 @@ final class GroupProgress implements AutoCloseable {
             leadership.requestTransfer(
                     voter,
                     failure ->
-                            failure.ifPresent(
-                                    reason -> LOG.debug("The transfer failed: {}", reason)));
+                            failure.ifPresentOrElse(
+                                    reason -> LOG.info("The transfer to {} failed", voter),
+                                    () -> LOG.info("transferred leadership: {} leads", voter)));
+        }
+
+        @Override
+        public void nominate(String voter, long leaderTerm) {
+            PeerId follower = voters().get(voter);
+            if (follower != null) {
+                elections.nominate(follower, leaderTerm);
+            }
         }
 
         @Override
         public void setWithdrawn(boolean isWithdrawn) {
             replication.setWithdrawn(isWithdrawn);
+        }
+
+        @Override
+        public void setDeferring(boolean isDeferring) {
+            replication.setDeferring(isDeferring);
+        }
+
+        @Override
+        public void setSeekingSuccessor(boolean isSeeking) {
+            pings.setRequestingProbes(isSeeking);
         }
     }
 }

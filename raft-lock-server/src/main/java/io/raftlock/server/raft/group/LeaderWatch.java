@@ -1,8 +1,6 @@
 package io.raftlock.server.raft.group;
 
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.entity.PeerId;
 
 import io.raftlock.server.raft.engine.Engine;
@@ -20,9 +18,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Speeds up the replacement of a leader that is silent ({@link ElectionTimer}), has crashed ({@link
- * EarlyElection}) or is still replaying its log ({@link ReplayHandover}). All three run on one
- * thread.
+ * Speeds up the replacement of a leader that is silent ({@link ElectionTimer}) or has crashed
+ * ({@link EarlyElection}). Both run on one thread.
  */
 final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
@@ -33,7 +30,6 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     /** Starts watching. Must be called before the server handles requests. */
     LeaderWatch(Node node, NettyRpcServer server, TransportSettings transport) {
         EngineElections engine = new EngineElections(node);
-        ReplayHandover handover = new ReplayHandover(engine, this);
         PeerId self = node.getNodeId().getPeerId();
         int timeoutMillis = node.getOptions().getElectionTimeoutMs();
         EarlyElection election = new EarlyElection(self, engine, timeoutMillis, this);
@@ -41,26 +37,7 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
         detector =
                 new CrashDetector(
                         transport, peer -> schedule(() -> election.onSuspectedCrash(peer), 0));
-        server.reportLeadersTo(detector, () -> schedule(handover::onFollowingLeader, 0));
-        node.addReplicatorStateListener(
-                new ElectionListener(() -> schedule(handover::onElected, 0)));
-    }
-
-    /**
-     * Reports an election win without involving the apply thread, which may be far behind. A new
-     * leader creates a replicator for each follower, so the creation of a replicator signals a win.
-     */
-    private record ElectionListener(Runnable action) implements Replicator.ReplicatorStateListener {
-        @Override
-        public void onCreated(PeerId follower) {
-            action.run();
-        }
-
-        @Override
-        public void onError(PeerId follower, Status status) {}
-
-        @Override
-        public void onDestroyed(PeerId follower) {}
+        server.reportLeadersTo(detector);
     }
 
     @Override

@@ -11,10 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /** Transfers leadership to another member, and waits until it has taken over. */
 final class LeadershipTransfer {
@@ -46,39 +44,19 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Transfers leadership to any live voter. Returns true on success or if this node was not the
-     * leader, and false if no member took over in time.
+     * Transfers leadership to the first live candidate that takes it. Returns true on success or if
+     * this node was not the leader, and false if no member took over in time.
      */
-    boolean transfer(Node node, BooleanSupplier deadlinePassed) {
+    boolean transfer(Node node, List<PeerId> candidates, BooleanSupplier deadlinePassed) {
         if (!node.isLeader()) {
             return true;
         }
-        return candidates(node).stream()
+        return candidates.stream()
                 .anyMatch(
                         candidate ->
                                 !deadlinePassed.getAsBoolean()
-                                        && isAlive(node, candidate)
+                                        && aliveVoters(node).contains(candidate)
                                         && transferTo(candidate, node, deadlinePassed));
-    }
-
-    /**
-     * Returns the transfer targets in the order in which they joined the cluster ({@link
-     * PeerId#getIdx}). The newest member comes last because it may still be warming up. If all
-     * joined together, the list starts with {@link PeerId#ANY_PEER}, for which the engine picks the
-     * member with the longest log. That member may be down, so the live members follow as
-     * fallbacks.
-     */
-    private static List<PeerId> candidates(Node node) {
-        PeerId self = node.getNodeId().getPeerId();
-        List<PeerId> others =
-                aliveVoters(node).stream()
-                        .filter(peer -> !peer.equals(self))
-                        .sorted(Comparator.comparingInt(PeerId::getIdx))
-                        .toList();
-        if (others.stream().map(PeerId::getIdx).distinct().count() > 1) {
-            return others;
-        }
-        return Stream.concat(Stream.of(PeerId.ANY_PEER), others.stream()).toList();
     }
 
     /**
@@ -87,12 +65,12 @@ final class LeadershipTransfer {
      * little longer: if both nodes share a machine, this node's shutdown would slow the successor,
      * which is still warming up.
      */
-    boolean transferBeforeStop(Node node, BooleanSupplier deadlinePassed) {
+    boolean transferBeforeStop(Node node, List<PeerId> candidates, BooleanSupplier deadlinePassed) {
         if (!node.isLeader()) {
             return true;
         }
         long lastIndex = node.getLastLogIndex();
-        boolean isTransferred = transfer(node, deadlinePassed);
+        boolean isTransferred = transfer(node, candidates, deadlinePassed);
         if (isTransferred) {
             Polling.until(
                     () -> node.getLastCommittedIndex() > lastIndex,
@@ -107,17 +85,6 @@ final class LeadershipTransfer {
             Duration timeout, BooleanSupplier deadlinePassed) {
         BooleanSupplier timeoutElapsed = Polling.deadlineIn(timeout);
         return () -> timeoutElapsed.getAsBoolean() || deadlinePassed.getAsBoolean();
-    }
-
-    /**
-     * Whether the candidate, or any member for {@code ANY_PEER}, has answered within an election
-     * timeout.
-     */
-    private static boolean isAlive(Node node, PeerId candidate) {
-        List<PeerId> alivePeers = aliveVoters(node);
-        return candidate.equals(PeerId.ANY_PEER)
-                ? alivePeers.size() > 1
-                : alivePeers.contains(candidate);
     }
 
     /** Returns the voters that have responded recently, this node included. */
@@ -135,7 +102,8 @@ final class LeadershipTransfer {
      */
     boolean transferTo(PeerId candidate, Node node, BooleanSupplier deadlinePassed) {
         Status status = node.transferLeadershipTo(candidate);
-        if (!status.isOk()) {
+        // If another transfer is under way, its result is as good.
+        if (!status.isOk() && node.getNodeState() != State.STATE_TRANSFERRING) {
             LOG.warn("Leadership cannot be transferred: {}", status.getErrorMsg());
             return isLedByAnother.getAsBoolean();
         }

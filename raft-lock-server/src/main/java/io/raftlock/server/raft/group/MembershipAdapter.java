@@ -60,15 +60,6 @@ record MembershipAdapter(
     }
 
     @Override
-    public void transferLeadership(String memberId) {
-        leadership.requestTransfer(
-                memberId,
-                failure ->
-                        failure.ifPresent(
-                                reason -> LOG.warn("Leadership was not transferred: {}", reason)));
-    }
-
-    @Override
     public List<Response.MemberView> members() {
         return view.get().members();
     }

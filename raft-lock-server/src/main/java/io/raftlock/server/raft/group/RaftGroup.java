@@ -82,7 +82,7 @@ public final class RaftGroup implements ReplicatedLog {
     private final ExecutorService callbacks;
     private final ExecutorService rpcExecutor = Engine.rpc();
     private final ExecutorService snapshotWriter;
-    private final DiskWatch.FreeSpace freeSpace;
+    private final DiskWatch diskWatch;
     private final Proposer proposer;
     private final GroupLeadership leadership;
     private final GroupProgress progress;
@@ -90,7 +90,6 @@ public final class RaftGroup implements ReplicatedLog {
     // Set by start, each before its first use.
     private volatile @Nullable Node node;
     private volatile @Nullable NettyRpcServer server;
-    private volatile @Nullable DiskWatch diskWatch;
     private volatile @Nullable LeaderWatch leaderWatch;
 
     private volatile boolean isStopped;
@@ -127,16 +126,19 @@ public final class RaftGroup implements ReplicatedLog {
         this.newestFormat = newestFormat;
         formats = new PeerFormats(newestFormat);
         this.snapshotWriter = snapshotWriter;
-        this.freeSpace = freeSpace;
+        diskWatch =
+                new DiskWatch(
+                        settings.storage().directory(), freeSpace, settings.storage().lowBytes());
         failures = new Failures(fatalHandler);
         members = new GroupMembers(settings, fatalHandler);
         state = new ReplicatedState(members::onMembershipChanged);
         callbacks = Engine.callbacks(settings.cluster());
         proposer = new Proposer(this::append, this::wouldOnlyQueue, callbacks, settings.tuning());
-        leadership = new GroupLeadership(settings, proposer, () -> node, members::idAt, callbacks);
+        leadership =
+                new GroupLeadership(
+                        settings, proposer, () -> node, members::idAt, this::view, callbacks);
         progress =
-                new GroupProgress(
-                        settings, proposer, leadership, state, this::view, this::diskSpace);
+                new GroupProgress(settings, proposer, leadership, state, members, diskWatch::last);
     }
 
     // -- start
@@ -231,7 +233,7 @@ public final class RaftGroup implements ReplicatedLog {
                     new RollbackGuard(joining.self(), log, rollbackMark, failures)::isLogIntact);
             progress.start(newNode, log, transport, failures);
             rpcServer.init(null);
-            watchDisk();
+            diskWatch.start();
         } catch (NodeStartException failure) {
             abortStart();
             throw failure;
@@ -272,18 +274,6 @@ public final class RaftGroup implements ReplicatedLog {
         }
     }
 
-    private void watchDisk() {
-        DiskWatch watch =
-                new DiskWatch(
-                        settings.storage().directory(),
-                        freeSpace,
-                        settings.storage().lowBytes(),
-                        this::isLeading,
-                        () -> transferLeadership(Polling.deadlineIn(LeadershipTransfer.TIMEOUT)));
-        diskWatch = watch;
-        watch.start();
-    }
-
     private void abortStart() {
         shutDown(Polling.deadlineIn(FAILED_START_TIMEOUT));
         members.close();
@@ -298,7 +288,6 @@ public final class RaftGroup implements ReplicatedLog {
      */
     public void stop(Duration limit) {
         BooleanSupplier deadlinePassed = Polling.deadlineIn(limit);
-        closeDiskWatch();
         proposer.close();
         if (!proposer.drain(Polling.deadlineIn(limit.dividedBy(2)))) {
             LOG.warn("{} commands were in flight at shutdown", proposer.outstanding());
@@ -321,7 +310,7 @@ public final class RaftGroup implements ReplicatedLog {
     /** Stops whatever has been started; returns false if the engine still runs at the deadline. */
     private boolean shutDown(BooleanSupplier deadlinePassed) {
         isStopped = true;
-        closeDiskWatch();
+        diskWatch.close();
         progress.close();
         members.stopChanges();
         proposer.stopAppending();
@@ -339,13 +328,6 @@ public final class RaftGroup implements ReplicatedLog {
         rpcExecutor.shutdown();
         snapshotWriter.shutdown();
         return isDown;
-    }
-
-    private void closeDiskWatch() {
-        DiskWatch watch = diskWatch;
-        if (watch != null) {
-            watch.close();
-        }
     }
 
     // -- proposals
@@ -512,8 +494,7 @@ public final class RaftGroup implements ReplicatedLog {
 
     /** Returns the free space of the log's disk, as last seen. */
     public DiskSpace diskSpace() {
-        DiskWatch watch = diskWatch;
-        return watch == null ? DiskSpace.UNKNOWN : watch.last();
+        return diskWatch.last();
     }
 
     /**

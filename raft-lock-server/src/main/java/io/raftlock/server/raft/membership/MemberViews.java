@@ -1,6 +1,6 @@
 package io.raftlock.server.raft.membership;
 
-import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.entity.PeerId;
 
 import io.raftlock.protocol.MemberState;
 import io.raftlock.protocol.Response;
@@ -13,8 +13,8 @@ import io.raftlock.server.raft.transport.PeerPings;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Describes the members as this node sees them. Thread-safe; nothing here blocks. */
@@ -51,10 +51,20 @@ public final class MemberViews {
         if (!enrollment.isMember()) {
             return NONE;
         }
-        Membership knownMembership =
-                membership.isKnown() ? membership : Membership.of(enrollment.members());
         return new ClusterView(
-                registry.clusterId(), describe(knownMembership).stream().map(this::view).toList());
+                registry.clusterId(),
+                describe(orEnrolled(membership)).stream().map(this::view).toList());
+    }
+
+    /** Returns the engine's ids of the voters, by member id. */
+    public SortedMap<String, PeerId> voters(Membership membership) {
+        SortedMap<String, PeerId> voters = new TreeMap<>();
+        orEnrolled(membership).voters().forEach(voter -> voters.put(voter.id(), Peers.of(voter)));
+        return voters;
+    }
+
+    private Membership orEnrolled(Membership membership) {
+        return membership.isKnown() ? membership : Membership.of(registry.enrollment().members());
     }
 
     /** Returns what identifies the cluster, or empty if this node is not a member. */
@@ -90,17 +100,5 @@ public final class MemberViews {
             }
         }
         return members;
-    }
-
-    /** Returns the Raft addresses of the voters, by id. */
-    public static Map<String, Endpoint> voters(ClusterView view) {
-        Map<String, Endpoint> voters = new TreeMap<>();
-        for (MemberView memberView : view.members()) {
-            Response.Member member = memberView.member();
-            if (member.state() == MemberState.VOTER || member.state() == MemberState.LEAVING) {
-                voters.put(member.addresses().id(), Peers.endpoint(member.addresses().raft()));
-            }
-        }
-        return voters;
     }
 }

@@ -67,9 +67,6 @@ public final class MembershipChanger implements AutoCloseable {
          */
         void transferLeadership();
 
-        /** Starts to transfer leadership to the given voter. */
-        void transferLeadership(String memberId);
-
         /** Returns the members as this node sees them. */
         List<Response.MemberView> members();
     }
@@ -100,7 +97,7 @@ public final class MembershipChanger implements AutoCloseable {
         this.registry = registry;
         this.group = group;
         newcomers = new Newcomers(settings, registry);
-        addressGuard = new ClientAddressGuard(settings.nodeId(), group::transferLeadership);
+        addressGuard = new ClientAddressGuard(settings.nodeId());
         thread =
                 new ScheduledThreadPoolExecutor(
                         1,
@@ -292,11 +289,8 @@ public final class MembershipChanger implements AutoCloseable {
         long term = group.leaderTerm();
         Membership current = group.membership();
         // Skip the address check during log replay, when the state may contain outdated addresses.
-        // The check returns true if it should be repeated soon.
-        if (current.isKnown()
-                && current.version() >= registry.enrollment().version()
-                && addressGuard.check(group.members(), term, System.nanoTime())) {
-            scheduleAdvance();
+        if (current.isKnown() && current.version() >= registry.enrollment().version()) {
+            addressGuard.check(group.members());
         }
         if (term == 0 || (current.isKnown() && current.steps().isEmpty())) {
             lastWaitReasons.clear();

@@ -1,25 +1,33 @@
 package io.raftlock.server.raft.progress;
 
-import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.entity.PeerId;
 
+import io.raftlock.server.raft.transport.LinkProbes;
 import io.raftlock.server.raft.transport.PeerPings;
 import io.raftlock.server.raft.transport.PeerReport;
+import io.raftlock.server.raft.transport.Replication;
+import io.raftlock.server.raft.transport.TransportSettings;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Watches the age of a node's pending work, makes a leader that is stuck give way (yield
- * leadership), and exchanges reports with the other nodes. Owned by a thread that neither does any
- * of the watched work nor waits for a lock that the work needs, so that a stall cannot block the
- * watch itself. Any thread may read the results.
+ * Watches the age of a node's pending work, exchanges reports with the other nodes, and applies the
+ * {@link HandoverRule}. Owned by a thread that neither does any of the watched work nor waits for a
+ * lock that the work needs, so that a stall cannot block the watch itself. Any thread may read the
+ * results.
  */
 public final class ProgressWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressWatch.class);
@@ -27,8 +35,8 @@ public final class ProgressWatch {
     /** How often to call {@link #check}. */
     public static final long INTERVAL_MILLIS = 200;
 
-    /** The delay at which a leader counts as unavailable, and a follower as behind. */
-    static final long STALLED_MILLIS = 5_000;
+    /** A voter that has been silent for longer than this is no possible successor. */
+    private static final long MAX_REPORT_AGE_MILLIS = 1_800;
 
     /**
      * The limit on how far the watch's clock advances per check. It keeps a process pause from
@@ -36,24 +44,13 @@ public final class ProgressWatch {
      */
     private static final long MAX_STEP_MILLIS = 500;
 
-    /**
-     * How long a leader that gives way waits for a leadership transfer before it withdraws, that
-     * is, stops sending heartbeats and entries.
-     */
-    private static final long TRANSFER_WAIT_MILLIS = 400;
-
-    /**
-     * How long a leader that gives way stays withdrawn after its followers' election timeout has
-     * expired.
-     */
-    private static final long ELECTION_WAIT_MILLIS = 2_200;
-
     private final String nodeId;
     private final WatchedNode node;
     private final PeerPings pings;
+    private final Replication replication;
     private final List<ThreadProbe> threadProbes;
     private final PendingWork work = new PendingWork();
-    private final GiveWayRule rule = new GiveWayRule();
+    private final HandoverRule rule;
 
     /**
      * Records when the most advanced voter reached each log index, to measure how far the others
@@ -68,18 +65,20 @@ public final class ProgressWatch {
     /** The watch's own clock, which skips most of a process pause. */
     private long nowMillis;
 
-    private long withdrawFromMillis;
-    private long withdrawUntilMillis;
     private boolean isStalled;
 
     private volatile String obstacle = "";
     private volatile String reportedLeader = "";
     private volatile List<String> laggingVoters = List.of();
+    private volatile List<String> successors = List.of();
 
-    public ProgressWatch(String nodeId, WatchedNode node, PeerPings pings, long nowNanos) {
+    public ProgressWatch(
+            String nodeId, WatchedNode node, TransportSettings transport, long nowNanos) {
         this.nodeId = nodeId;
         this.node = node;
-        this.pings = pings;
+        pings = transport.pings();
+        replication = transport.replication();
+        rule = new HandoverRule(node, node.electionTimeoutMillis());
         threadProbes = node.servingThreads().stream().map(ThreadProbe::new).toList();
         lastCheckNanos = nowNanos;
     }
@@ -105,6 +104,11 @@ public final class ProgressWatch {
         return reportedLeader;
     }
 
+    /** Returns the ids of the other voters, with the best successor first. */
+    public List<String> successors() {
+        return successors;
+    }
+
     /** Takes a sample, and acts on it. */
     public void check(long nowNanos) {
         nowMillis +=
@@ -117,76 +121,112 @@ public final class ProgressWatch {
                         .max()
                         .orElse(0);
         Delay delay = work.delay(sample, blockedMillis, nowMillis);
-        Map<String, Endpoint> voters = node.voters();
-        List<Voter> others = reachablePeers(voters, nowNanos);
-
-        rule.observe(sample.isLeader(), delay.millis(), others, nowMillis);
-        giveWay(sample.isLeader(), delay, rule.successor(delay.millis(), others, voters.size()));
         logStall(delay);
-
-        PeerReport ownReport = report(sample, delay);
+        SortedMap<String, PeerId> voters = node.voters();
+        PeerReport ownReport = report(sample, delay, voters);
         pings.publish(ownReport);
-        // Ping more often while work is delayed, since choosing a successor needs fresh reports.
+
+        // Choosing a successor needs fresh reports, and so does a slow node's view of the leader.
         pings.setUrgent(delay.millis() >= 2 * INTERVAL_MILLIS);
-        List<Voter> reachableVoters = new ArrayList<>(others);
-        reachableVoters.add(new Voter(nodeId, 0, Optional.of(ownReport)));
-        updateHealth(reachableVoters);
-        boolean isSlow =
-                delay.millis() >= GiveWayRule.TOLERATED_DELAY_MILLIS
-                        || laggingVoters.contains(nodeId);
-        reportedLeader = isSlow ? leaderReportedBy(others) : "";
+        HandoverRule.View view = view(sample, delay, ownReport, voters, nowNanos);
+        rule.apply(view, nowMillis)
+                .ifPresent(
+                        handover ->
+                                LOG.warn(
+                                        "gives up leadership: {}; {} takes over",
+                                        handover.reason(),
+                                        handover.successor()));
+        successors = Fitness.rank(view.others()).stream().map(Voter::id).toList();
+        updateHealth(view);
     }
 
-    private List<Voter> reachablePeers(Map<String, Endpoint> voters, long nowNanos) {
-        List<Voter> others = new ArrayList<>();
-        for (Map.Entry<String, Endpoint> voter : voters.entrySet()) {
-            PeerPings.Reply reply = pings.lastReply(voter.getValue()).orElse(null);
-            if (reply != null && !voter.getKey().equals(nodeId)) {
-                long silentMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - reply.nanos());
-                others.add(new Voter(voter.getKey(), silentMillis, reply.report()));
-            }
-        }
-        return others;
+    private HandoverRule.View view(
+            Sample sample,
+            Delay delay,
+            PeerReport ownReport,
+            SortedMap<String, PeerId> voters,
+            long nowNanos) {
+        Map<String, PeerPings.Reply> replies = new HashMap<>();
+        voters.forEach(
+                (id, peer) ->
+                        pings.lastReply(peer.getEndpoint())
+                                .ifPresent(reply -> replies.put(id, reply)));
+        clusterTimeline.recordLastIndex(
+                replies.values().stream()
+                        .flatMap(reply -> reply.report().stream())
+                        .mapToLong(PeerReport::position)
+                        .reduce(sample.position(), Math::max),
+                nowMillis);
+        List<String> misaddressed = node.misaddressed();
+        List<Voter> others =
+                Stream.of(voters.tailMap(nodeId), voters.headMap(nodeId))
+                        .flatMap(part -> part.entrySet().stream())
+                        .filter(voter -> !voter.getKey().equals(nodeId))
+                        .map(
+                                voter ->
+                                        peer(
+                                                voter.getKey(),
+                                                replies.get(voter.getKey()),
+                                                replication.acknowledgedBy(
+                                                        voter.getValue(), sample.term()),
+                                                misaddressed.contains(voter.getKey()),
+                                                sample.isLeader(),
+                                                nowNanos))
+                        .toList();
+        Voter self =
+                new Voter(
+                        nodeId,
+                        true,
+                        Optional.of(ownReport),
+                        misaddressed.contains(nodeId),
+                        sample.appended(),
+                        0,
+                        clusterTimeline.ageAfter(sample.position(), nowMillis));
+        return new HandoverRule.View(sample, delay, self, others);
     }
 
-    /**
-     * Yields leadership if there is a successor. A transfer needs a working engine and an
-     * up-to-date successor, so as a fallback the leader withdraws for long enough to allow an
-     * election. A follower that is too slow to lead also withdraws, which keeps it from running for
-     * election.
-     */
-    private void giveWay(boolean isLeader, Delay delay, Optional<String> successor) {
-        if (isLeader && successor.isPresent() && nowMillis >= withdrawUntilMillis) {
-            LOG.warn("gives up leadership: {}", delay.describe());
-            rule.recordHandover();
-            withdrawFromMillis = nowMillis;
-            if (delay.stage() != Delay.Stage.COMMIT) {
-                node.transferTo(successor.get());
-                withdrawFromMillis += TRANSFER_WAIT_MILLIS;
-            }
-            withdrawUntilMillis =
-                    withdrawFromMillis + node.electionTimeoutMillis() + ELECTION_WAIT_MILLIS;
+    /** Describes a peer. Only a leader knows how far one is that sends no reports. */
+    private Voter peer(
+            String id,
+            PeerPings.@Nullable Reply reply,
+            long acknowledgedIndex,
+            boolean hasWrongAddress,
+            boolean isSeenByLeader,
+            long nowNanos) {
+        if (reply == null) {
+            return new Voter(id, false, Optional.empty(), false, 0, 0, 0);
         }
-        node.setWithdrawn(
-                (nowMillis >= withdrawFromMillis && nowMillis < withdrawUntilMillis)
-                        || (!isLeader && successor.isPresent()));
+        long silentMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - reply.nanos());
+        long position =
+                reply.report()
+                        .map(PeerReport::position)
+                        .orElse(isSeenByLeader ? acknowledgedIndex : Long.MAX_VALUE);
+        long lastIndex = Math.max(position, acknowledgedIndex);
+        return new Voter(
+                id,
+                silentMillis < MAX_REPORT_AGE_MILLIS,
+                reply.report(),
+                hasWrongAddress,
+                lastIndex,
+                clusterTimeline.ageAfter(lastIndex, nowMillis - silentMillis),
+                clusterTimeline.ageAfter(position, nowMillis - silentMillis));
     }
 
     private void logStall(Delay delay) {
-        if (!isStalled && delay.millis() >= STALLED_MILLIS) {
+        if (!isStalled && delay.millis() >= Fitness.STALLED_MILLIS) {
             isStalled = true;
             LOG.warn("this node is stalled: {}", delay.describe());
-        } else if (isStalled && delay.millis() < GiveWayRule.TOLERATED_DELAY_MILLIS) {
+        } else if (isStalled && delay.millis() < HandoverRule.STUCK_MILLIS) {
             isStalled = false;
             LOG.info("this node is no longer stalled");
         }
     }
 
-    private PeerReport report(Sample sample, Delay delay) {
+    private PeerReport report(Sample sample, Delay delay, Map<String, PeerId> voters) {
         Optional<String> stall = Optional.empty();
-        if (delay.millis() >= STALLED_MILLIS) {
+        if (delay.millis() >= Fitness.STALLED_MILLIS) {
             stall = Optional.of("is stalled: " + delay.describe());
-        } else if (work.slowCommitPeriodMillis() >= STALLED_MILLIS) {
+        } else if (work.slowCommitPeriodMillis() >= Fitness.STALLED_MILLIS) {
             stall =
                     Optional.of(
                             "is too slow for its clients: its disks or links need seconds for each entry");
@@ -200,38 +240,51 @@ public final class ProgressWatch {
                 rule.handovers(),
                 stall.isPresent(),
                 node.leaderId(),
-                sample.isLeader() ? reason : "");
+                sample.isLeader() ? reason : "",
+                Optional.of(
+                        new PeerReport.Condition(
+                                node.isLowOnDisk(),
+                                !sample.isServing() && sample.hasLongBacklog(),
+                                sample.isLeader() ? Optional.empty() : reach(voters))));
     }
 
-    private String leaderReportedBy(List<Voter> others) {
-        return others.stream()
-                .max(Comparator.comparingLong(Voter::position))
-                .flatMap(Voter::report)
-                .map(PeerReport::leaderId)
-                .filter(id -> !id.equals(nodeId))
-                .orElse("");
+    private Optional<Set<String>> reach(Map<String, PeerId> voters) {
+        LinkProbes probes = pings.probes();
+        if (!probes.isProbing()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                voters.entrySet().stream()
+                        .filter(voter -> probes.reaches(voter.getValue().getEndpoint()))
+                        .map(Map.Entry::getKey)
+                        .collect(Collectors.toSet()));
     }
 
-    private void updateHealth(List<Voter> reachableVoters) {
-        clusterTimeline.recordLastIndex(
-                reachableVoters.stream().mapToLong(Voter::position).max().orElseThrow(), nowMillis);
+    private void updateHealth(HandoverRule.View view) {
+        List<Voter> voters = Stream.concat(view.others().stream(), Stream.of(view.self())).toList();
         laggingVoters =
-                reachableVoters.stream().filter(this::isBehind).map(Voter::id).sorted().toList();
+                voters.stream()
+                        .filter(voter -> view.fitnessOf(voter) == Fitness.BEHIND)
+                        .map(Voter::id)
+                        .sorted()
+                        .toList();
         // A blocked engine may still claim to lead, but its successor has a higher log position.
         obstacle =
-                reachableVoters.stream()
-                        .filter(Voter::isLeader)
-                        .max(Comparator.comparingLong(Voter::position))
-                        .flatMap(Voter::report)
+                mostAdvanced(voters.stream().filter(Voter::isLeader))
                         .map(PeerReport::obstacle)
+                        .orElse("");
+        boolean isSlow =
+                view.delay().millis() >= HandoverRule.STUCK_MILLIS
+                        || laggingVoters.contains(nodeId);
+        reportedLeader =
+                mostAdvanced(view.others().stream())
+                        .map(PeerReport::leaderId)
+                        .filter(id -> isSlow && !id.equals(nodeId))
                         .orElse("");
     }
 
-    private boolean isBehind(Voter voter) {
-        long lagMillis =
-                clusterTimeline.ageAfter(voter.position(), nowMillis - voter.silentMillis());
-        return voter.report()
-                .filter(report -> report.isStalled() || lagMillis >= STALLED_MILLIS)
-                .isPresent();
+    private static Optional<PeerReport> mostAdvanced(Stream<Voter> voters) {
+        return voters.flatMap(voter -> voter.report().stream())
+                .max(Comparator.comparingLong(PeerReport::position));
     }
 }

@@ -3,36 +3,45 @@ package io.raftlock.server.raft.progress;
 import io.raftlock.server.raft.transport.PeerReport;
 
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * A reachable voter, with its latest {@link PeerReport}.
+ * What this node knows about a voter, which may be itself.
  *
- * @param silentMillis the time since its last answer
- * @param report empty if the voter runs an older version that sends no reports; such a voter is
- *     assumed to be healthy
+ * @param isReachable whether the voter has just answered a ping
+ * @param report empty if the voter is down, or runs a version that sends no reports
+ * @param lastIndex the last log index that the voter is known to have
+ * @param logLagMillis how long ago another voter applied the entry after {@code lastIndex}
+ * @param applyLagMillis how long ago another voter applied the first entry that this one has not
  */
-record Voter(String id, long silentMillis, Optional<PeerReport> report) {
-    /**
-     * Returns the longest recent delay in the voter's work, such as syncing or applying entries.
-     */
+record Voter(
+        String id,
+        boolean isReachable,
+        Optional<PeerReport> report,
+        boolean hasWrongAddress,
+        long lastIndex,
+        long logLagMillis,
+        long applyLagMillis) {
+    /** Returns the longest recent delay in the voter's work, or 0 if that is unknown. */
     long delayMillis() {
-        return report.map(PeerReport::delayMillis).orElse(0L);
-    }
-
-    /** Returns the last log index that the voter has both synced and applied. */
-    long position() {
-        return report.map(PeerReport::position).orElse(0L);
-    }
-
-    /**
-     * Returns how many times in a row, according to this voter, a slow leader has handed over
-     * leadership without the cluster recovering.
-     */
-    int handovers() {
-        return report.map(PeerReport::handovers).orElse(0);
+        return report.isPresent() ? report.get().delayMillis() : 0;
     }
 
     boolean isLeader() {
-        return report.map(PeerReport::isLeader).orElse(false);
+        return report.isPresent() && report.get().isLeader();
+    }
+
+    /** Returns the part of the report that older versions do not send. */
+    Optional<PeerReport.Condition> condition() {
+        return report.flatMap(PeerReport::condition);
+    }
+
+    boolean isReplaying() {
+        return condition().filter(PeerReport.Condition::isReplaying).isPresent();
+    }
+
+    /** Returns the voters that receive this one's link probes, or empty if it is not probing. */
+    Optional<Set<String>> reach() {
+        return condition().flatMap(PeerReport.Condition::reach);
     }
 }

@@ -1,13 +1,13 @@
 package io.raftlock.server.raft.progress;
 
-import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.entity.PeerId;
 
 import java.util.List;
-import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.Executor;
 
 /** The node as seen by its {@link ProgressWatch}. No method may block or wait for a lock. */
-public interface WatchedNode {
+public interface WatchedNode extends HandoverRule.Actions {
     Sample sample();
 
     long electionTimeoutMillis();
@@ -15,8 +15,13 @@ public interface WatchedNode {
     /** Returns the leader that the engine has last announced, or empty. */
     String leaderId();
 
-    /** Returns the Raft addresses of all voters, by id. */
-    Map<String, Endpoint> voters();
+    /** Returns all voters, by id. */
+    SortedMap<String, PeerId> voters();
+
+    /** Returns the ids of the members whose configured client address is not the cluster's. */
+    List<String> misaddressed();
+
+    boolean isLowOnDisk();
 
     /** Returns an executor for each thread that a leader needs in order to serve clients. */
     List<Executor> servingThreads();
@@ -26,13 +31,4 @@ public interface WatchedNode {
      * empty string if there is no such reason.
      */
     String refusal();
-
-    /** Starts a leadership transfer. */
-    void transferTo(String voterId);
-
-    /**
-     * Sets whether this node is withdrawn. A withdrawn node sends nothing that would keep the
-     * others from electing a leader, and does not run for election. It still votes and follows.
-     */
-    void setWithdrawn(boolean isWithdrawn);
 }

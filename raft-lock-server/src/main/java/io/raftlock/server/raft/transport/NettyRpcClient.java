@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcUtils;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Int32Value;
@@ -94,6 +95,7 @@ final class NettyRpcClient implements RpcClient {
                             links(peer).startConnecting();
                             introduceAgain(peer);
                             settings.pings().ping(peer, links(peer).pings());
+                            settings.pings().probes().probe(peer, links(peer).probes());
                         });
     }
 
@@ -242,9 +244,12 @@ final class NettyRpcClient implements RpcClient {
         checkOpen();
         Message message = (Message) request;
         if (settings.replication().suppresses(message)) {
-            throw new RemotingException("this node has withdrawn from leadership");
+            throw new RemotingException("this node leaves leadership to others");
         }
-        if (!(message instanceof RequestVoteRequest vote)) {
+        if (message instanceof TimeoutNowRequest && settings.replication().isWithdrawn()) {
+            // A nomination must not wait behind entries that are stuck.
+            links(endpoint).pings().call(message, callback, timeoutMillis);
+        } else if (!(message instanceof RequestVoteRequest vote)) {
             replicate(endpoint, message, callback, timeoutMillis);
         } else if (!vote.getPreVote()) {
             // Allow the longest timeout, because the voter must sync its vote to disk before it
@@ -289,6 +294,7 @@ final class NettyRpcClient implements RpcClient {
                         new PeerLinks(
                                 newLink(peer, loops, () -> onPeerConnected(peer)),
                                 newLink(peer, heartbeatLoops, () -> {}),
+                                newLink(peer, pingLoop, () -> {}),
                                 newLink(peer, pingLoop, () -> {})));
     }
 
@@ -308,7 +314,6 @@ final class NettyRpcClient implements RpcClient {
      * a little later.
      */
     private void onPeerConnected(Endpoint endpoint) {
-        LOG.info("Connected to peer {}", endpoint);
         settings.formats().forget(endpoint);
         PeerId peer = new PeerId(endpoint, 0);
         try {

@@ -157,16 +157,9 @@ public final class NettyRpcServer implements RpcServer {
         senderFilter = new SenderFilter(nodes);
     }
 
-    /**
-     * Notifies {@code detector} and {@code onLeader} of the first append request on each
-     * connection.
-     */
-    public void reportLeadersTo(CrashDetector detector, Runnable onLeader) {
-        leaderListener =
-                (sender, connection) -> {
-                    detector.watch(sender, connection);
-                    onLeader.run();
-                };
+    /** Notifies {@code detector} of the first append request on each connection. */
+    public void reportLeadersTo(CrashDetector detector) {
+        leaderListener = detector::watch;
     }
 
     /** Sets a check that append requests must pass before they reach the engine. */

@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import io.raftlock.server.raft.engine.Heartbeats;
 
 /**
- * The links to one peer, each on a different event loop.
+ * The links to one peer.
  *
  * <p>An entry is applied by the thread that learns of its commit, which is often the event loop
  * that reads a follower's append responses. If that loop also read heartbeat responses, a slow
@@ -17,10 +17,11 @@ import io.raftlock.server.raft.engine.Heartbeats;
  * @param calls carries everything except heartbeats and pings
  * @param pings carries pings. Its loop never runs the engine's code, so pings work while the engine
  *     is blocked
+ * @param probes carries {@link LinkProbes}, which can stall a connection. It is connected on demand
  */
-record PeerLinks(PeerLink calls, PeerLink heartbeats, PeerLink pings) {
+record PeerLinks(PeerLink calls, PeerLink heartbeats, PeerLink pings, PeerLink probes) {
     /**
-     * Connects all three links, so that neither an election nor the first heartbeat waits for a
+     * Connects the permanent links, so that neither an election nor the first heartbeat waits for a
      * connect.
      */
     void startConnecting() {
@@ -42,5 +43,6 @@ record PeerLinks(PeerLink calls, PeerLink heartbeats, PeerLink pings) {
         calls.close();
         heartbeats.close();
         pings.close();
+        probes.close();
     }
 }

@@ -40,6 +40,10 @@ public final class PeerPings {
 
     private static final PingRequest PING = PingRequest.newBuilder().setSendTimestamp(0).build();
 
+    /** Also asks the peer to probe its links. Older versions ignore the timestamp. */
+    private static final PingRequest PING_WITH_PROBES =
+            PingRequest.newBuilder().setSendTimestamp(1).build();
+
     /**
      * A peer's response to a ping.
      *
@@ -50,12 +54,19 @@ public final class PeerPings {
 
     private final ConcurrentMap<Endpoint, Reply> replies = new ConcurrentHashMap<>();
     private final LongSupplier nanoTime;
+    private final LinkProbes probes;
     private volatile String ownClientAddress = "";
     private volatile UnknownFieldSet ownReport = UnknownFieldSet.getDefaultInstance();
     private volatile boolean isUrgent;
+    private volatile boolean isRequestingProbes;
 
     PeerPings(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
+        probes = new LinkProbes(nanoTime);
+    }
+
+    public LinkProbes probes() {
+        return probes;
     }
 
     /** Sets the client address with which this node answers pings. */
@@ -71,6 +82,11 @@ public final class PeerPings {
     /** Sets whether to ping several times a second, because a decision needs fresh reports. */
     public void setUrgent(boolean urgent) {
         isUrgent = urgent;
+    }
+
+    /** Sets whether pings ask the peers to probe their links. Such pings are urgent. */
+    public void setRequestingProbes(boolean isRequesting) {
+        isRequestingProbes = isRequesting;
     }
 
     /**
@@ -104,13 +120,14 @@ public final class PeerPings {
         }
         Reply previousReply = replies.get(peer);
         if (!isUrgent
+                && !isRequestingProbes
                 && previousReply != null
                 && nanoTime.getAsLong() - previousReply.nanos() < INTERVAL_NANOS) {
             return;
         }
         try {
             link.call(
-                    PING,
+                    isRequestingProbes ? PING_WITH_PROBES : PING,
                     (answer, failure) -> {
                         if (answer instanceof ErrorResponse reply) {
                             recordReply(peer, reply);
@@ -127,6 +144,10 @@ public final class PeerPings {
             String text = reply.getErrorMsg();
             String address =
                     text.startsWith(CLIENT_PREFIX) ? text.substring(CLIENT_PREFIX.length()) : "";
+            // A TCP connection proves nothing: a proxy accepts one for a node that is down.
+            if (lastReply(peer).isEmpty()) {
+                LOG.info("Connected to peer {}", peer);
+            }
             replies.put(
                     peer,
                     new Reply(
@@ -149,6 +170,9 @@ public final class PeerPings {
     record Processor(PeerPings pings) implements RpcProcessor<Message> {
         @Override
         public void handleRequest(RpcContext context, Message request) {
+            if (request.equals(PING_WITH_PROBES)) {
+                pings.probes.request();
+            }
             context.sendResponse(pings.ownReply());
         }
 

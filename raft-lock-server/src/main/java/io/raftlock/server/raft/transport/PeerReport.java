@@ -5,6 +5,8 @@ import com.google.protobuf.UnknownFieldSet;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A node's report on its own progress. It is sent in an extra field of each ping response; older
@@ -18,6 +20,7 @@ import java.util.Optional;
  * @param isStalled whether the node has stopped making progress, or is too slow to serve clients
  * @param leaderId the leader according to the node's Raft engine, or empty
  * @param obstacle why the node cannot grant locks even though it is the leader, or empty
+ * @param condition empty if the node runs 0.3.0
  */
 public record PeerReport(
         boolean isLeader,
@@ -26,13 +29,25 @@ public record PeerReport(
         int handovers,
         boolean isStalled,
         String leaderId,
-        String obstacle) {
+        String obstacle,
+        Optional<Condition> condition) {
     private static final int REPORT_FIELD = 15;
     private static final int NUMBER_COUNT = 5;
     private static final int TEXT_COUNT = 2;
+    private static final int FLAG_COUNT = 3;
+
+    /**
+     * The rest of what decides whether a node is fit to lead.
+     *
+     * @param isReplaying whether the node has a long log to apply before it could serve
+     * @param reach the ids of the voters that answer the node's {@link LinkProbes}, or empty if it
+     *     is not probing
+     */
+    public record Condition(
+            boolean isLowOnDisk, boolean isReplaying, Optional<Set<String>> reach) {}
 
     UnknownFieldSet encode() {
-        UnknownFieldSet.Field field =
+        UnknownFieldSet.Field.Builder field =
                 UnknownFieldSet.Field.newBuilder()
                         .addVarint(isLeader ? 1 : 0)
                         .addVarint(position)
@@ -40,9 +55,17 @@ public record PeerReport(
                         .addVarint(handovers)
                         .addVarint(isStalled ? 1 : 0)
                         .addLengthDelimited(ByteString.copyFromUtf8(leaderId))
-                        .addLengthDelimited(ByteString.copyFromUtf8(obstacle))
-                        .build();
-        return UnknownFieldSet.newBuilder().addField(REPORT_FIELD, field).build();
+                        .addLengthDelimited(ByteString.copyFromUtf8(obstacle));
+        // 0.3.0 ignores the values that follow.
+        if (condition.isPresent()) {
+            Optional<Set<String>> reach = condition.get().reach();
+            field.addVarint(condition.get().isLowOnDisk() ? 1 : 0)
+                    .addVarint(condition.get().isReplaying() ? 1 : 0)
+                    .addVarint(reach.isPresent() ? 1 : 0);
+            reach.orElse(Set.of())
+                    .forEach(id -> field.addLengthDelimited(ByteString.copyFromUtf8(id)));
+        }
+        return UnknownFieldSet.newBuilder().addField(REPORT_FIELD, field.build()).build();
     }
 
     static Optional<PeerReport> decode(UnknownFieldSet fields) {
@@ -59,6 +82,21 @@ public record PeerReport(
                         numbers.get(3).intValue(),
                         numbers.get(4) != 0,
                         texts.get(0).toStringUtf8(),
-                        texts.get(1).toStringUtf8()));
+                        texts.get(1).toStringUtf8(),
+                        decodeCondition(
+                                numbers.subList(NUMBER_COUNT, numbers.size()),
+                                texts.subList(TEXT_COUNT, texts.size()))));
+    }
+
+    private static Optional<Condition> decodeCondition(List<Long> flags, List<ByteString> ids) {
+        if (flags.size() < FLAG_COUNT) {
+            return Optional.empty();
+        }
+        Set<String> reach = ids.stream().map(ByteString::toStringUtf8).collect(Collectors.toSet());
+        return Optional.of(
+                new Condition(
+                        flags.get(0) != 0,
+                        flags.get(1) != 0,
+                        flags.get(2) != 0 ? Optional.of(reach) : Optional.empty()));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlock.server.raft.transport;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
@@ -57,6 +58,7 @@ public final class Replication {
     private final Map<Endpoint, Match> matches = new ConcurrentHashMap<>();
     private final AtomicInteger snapshotTransfers = new AtomicInteger();
     private volatile boolean isWithdrawn;
+    private volatile boolean isDeferring;
     private volatile long snapshotIndex;
 
     /**
@@ -74,12 +76,29 @@ public final class Replication {
         isWithdrawn = withdrawn;
     }
 
-    /** Whether the request must not be sent because this node is withdrawn. */
+    boolean isWithdrawn() {
+        return isWithdrawn;
+    }
+
+    /** Sets whether this node refrains from running for election. It still votes. */
+    public void setDeferring(boolean deferring) {
+        isDeferring = deferring;
+    }
+
+    /** Whether the request must not be sent because this node is withdrawn or deferring. */
     boolean suppresses(Message request) {
+        if (request instanceof RequestVoteRequest vote) {
+            return vote.getPreVote() && (isWithdrawn || isDeferring);
+        }
         return isWithdrawn
                 && (request instanceof AppendEntriesRequest
-                        || request instanceof InstallSnapshotRequest
-                        || (request instanceof RequestVoteRequest vote && vote.getPreVote()));
+                        || request instanceof InstallSnapshotRequest);
+    }
+
+    /** Returns the last index that the follower has acknowledged in that term, or 0. */
+    public long acknowledgedBy(PeerId follower, long term) {
+        Match match = matches.get(follower.getEndpoint());
+        return match != null && match.term == term ? match.index : 0;
     }
 
     /** Sets the last index of this node's snapshot. */

@@ -13,6 +13,7 @@ import io.raftlock.server.lock.Command;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.Tuning;
 import io.raftlock.server.raft.engine.EngineElections;
+import io.raftlock.server.raft.progress.Sample;
 import io.raftlock.server.raft.transport.LinkFaults;
 import io.raftlock.server.raft.transport.RaftMessage;
 import io.raftlock.server.raft.transport.TransportSecurity;
@@ -102,7 +103,7 @@ class CrashedLeaderTest {
                 .start();
         try {
             reading.await();
-            for (int entry = 0; entry < ReplayHandover.MAX_BACKLOG + 10; entry++) {
+            for (int entry = 0; entry < Sample.MAX_BACKLOG + 10; entry++) {
                 group.perform(new Command.Stamp());
             }
             // With the longer log, it is the only one that can win.

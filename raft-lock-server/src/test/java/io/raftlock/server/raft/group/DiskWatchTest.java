@@ -10,8 +10,6 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -21,23 +19,10 @@ class DiskWatchTest {
 
     private long free = 1_000 * MIB;
     private boolean isReadable = true;
-    private boolean isLeading = true;
-    private boolean isTaken = true;
-    private long nowSeconds = 5_000;
-
-    private final List<Long> transferredAt = new ArrayList<>();
     private final DiskWatch watch = watch(LOW);
 
     private DiskWatch watch(long lowBytes) {
-        return new DiskWatch(
-                Path.of("data"),
-                this::free,
-                lowBytes,
-                () -> isLeading,
-                () -> {
-                    transferredAt.add(nowSeconds);
-                    return isTaken;
-                });
+        return new DiskWatch(Path.of("data"), this::free, lowBytes);
     }
 
     private long free() throws IOException {
@@ -48,67 +33,17 @@ class DiskWatchTest {
     }
 
     private void check() {
-        watch.check(Duration.ofSeconds(nowSeconds).toNanos());
-    }
-
-    /** Checks each second, as the watch's own thread does. */
-    private void checkFor(Duration time) {
-        for (long end = nowSeconds + time.toSeconds(); nowSeconds < end; nowSeconds++) {
-            check();
-        }
+        watch.check();
     }
 
     @Test
-    void aLeaderWithSpaceKeepsLeadership() {
-        checkFor(Duration.ofHours(1));
-        assertThat(transferredAt).isEmpty();
-        assertThat(watch.last()).isEqualTo(new DiskSpace(1_000 * MIB, false));
-    }
-
-    @Test
-    void aLeaderWithLittleSpaceTransfersLeadershipAtOnce() {
+    void spaceIsLowBelowTheLimit() {
         check();
+        assertThat(watch.last()).isEqualTo(new DiskSpace(1_000 * MIB, false));
         free = LOW - 1;
         check();
-        assertThat(transferredAt).containsExactly(nowSeconds);
         assertThat(watch.last()).isEqualTo(new DiskSpace(LOW - 1, true));
         assertThat(watch.last().free()).isEqualTo("99 MiB");
-    }
-
-    @Test
-    void aFollowerTransfersNothing() {
-        isLeading = false;
-        free = 0;
-        checkFor(Duration.ofMinutes(1));
-        assertThat(transferredAt).isEmpty();
-        assertThat(watch.last().isLow()).isTrue();
-        isLeading = true;
-        check();
-        assertThat(transferredAt).containsExactly(nowSeconds);
-    }
-
-    @Test
-    void leadershipThatComesBackIsTransferredAtGrowingIntervals() {
-        free = 0;
-        checkFor(Duration.ofHours(1));
-        assertThat(intervals()).startsWith(2L, 4L, 8L, 16L, 32L, 64L, 128L, 256L, 512L, 600L, 600L);
-        assertThat(transferredAt).hasSizeLessThan(16);
-    }
-
-    @Test
-    void failedTransfersAreRetriedAtGrowingIntervals() {
-        free = 0;
-        isTaken = false;
-        checkFor(Duration.ofMinutes(1));
-        assertThat(intervals()).containsExactly(2L, 4L, 8L, 16L);
-    }
-
-    private List<Long> intervals() {
-        List<Long> intervals = new ArrayList<>();
-        for (int at = 1; at < transferredAt.size(); at++) {
-            intervals.add(transferredAt.get(at) - transferredAt.get(at - 1));
-        }
-        return intervals;
     }
 
     @Test
@@ -124,10 +59,6 @@ class DiskWatchTest {
         free = LOW + 1;
         check();
         assertThat(watch.last().isLow()).isFalse();
-        nowSeconds++;
-        free = LOW - 1;
-        check();
-        assertThat(transferredAt).as("at once again").hasSize(2);
     }
 
     @Test
@@ -142,16 +73,14 @@ class DiskWatchTest {
         isReadable = false;
         check();
         assertThat(watch.last()).isEqualTo(new DiskSpace(-1, true));
-        assertThat(transferredAt).hasSize(1);
     }
 
     @Test
     void aLimitOfZeroDisablesTheWatch() {
         free = 0;
         DiskWatch off = watch(0);
-        off.check(0);
+        off.check();
         assertThat(off.last()).isEqualTo(new DiskSpace(0, false));
-        assertThat(transferredAt).isEmpty();
     }
 
     @Test
@@ -166,9 +95,7 @@ class DiskWatchTest {
                             awaitWithoutInterruption(never);
                             return 0;
                         },
-                        LOW,
-                        () -> true,
-                        () -> true);
+                        LOW);
         stuck.start();
         assertThat(asked.await(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
         long start = System.nanoTime();

@@ -38,6 +38,41 @@ class LowDiskTest {
     }
 
     @Test
+    void twoNodesWithLittleSpaceLeaveLeadershipToTheThird() throws Exception {
+        try (TestGroup group = TestGroup.started(root, 3)) {
+            group.makeLeader("n1");
+            group.openSession();
+            long term = group.leader().leadership().term();
+            group.freeBytes.put("n2", LITTLE);
+            TestGroup.await(() -> group.nodes.get("n2").diskSpace().isLow(), "seen");
+
+            group.freeBytes.put("n1", LITTLE);
+
+            TestGroup.await(() -> group.nodes.get("n3").isLeading(), "n3 leads");
+            assertThat(group.leader().leadership().term()).isEqualTo(term + 1);
+        }
+    }
+
+    @Test
+    void theOnlyNodeWithTheWholeLogIsElectedDespiteLittleSpace() throws Exception {
+        try (TestGroup group = TestGroup.started(root, 3)) {
+            group.makeLeader("n1");
+            group.freeBytes.put("n2", LITTLE);
+            TestGroup.await(() -> group.nodes.get("n2").diskSpace().isLow(), "seen");
+            group.isolate("n3");
+            SessionId session = group.openSession();
+
+            group.isolate("n1");
+            group.halt("n1");
+            group.heal();
+
+            assertThat(group.perform(TestGroup.acquire(session, 1, "a")))
+                    .isInstanceOf(Outcome.Granted.class);
+            TestGroup.await(() -> group.nodes.get("n3").isLeading(), "n3 leads in the end");
+        }
+    }
+
+    @Test
     void aLeaderWithLittleSpaceLeadsOnIfNoMemberTakesOver() throws Exception {
         try (TestGroup group = TestGroup.started(root, 1)) {
             SessionId session = group.openSession();

@@ -28,9 +28,20 @@ class PendingWorkTest {
             long applied,
             Delay.Stage stage,
             long millis) {
-        Sample sample = new Sample(isLeader, hasProposals, appended, synced, committed, applied);
+        Sample sample = sample(isLeader, hasProposals, appended, synced, committed, applied);
         assertThat(work.delay(sample, 0, 1_000).millis()).isZero();
         assertThat(work.delay(sample, 0, 4_000)).isEqualTo(new Delay(stage, millis));
+    }
+
+    private static Sample sample(
+            boolean isLeader,
+            boolean hasProposals,
+            long appended,
+            long synced,
+            long committed,
+            long applied) {
+        return new Sample(
+                1, isLeader, isLeader, 0, hasProposals, appended, synced, committed, applied);
     }
 
     @Test
@@ -38,7 +49,7 @@ class PendingWorkTest {
         for (int second = 0; second < 60; second++) {
             assertThat(
                             work.delay(
-                                            new Sample(true, true, 900, 900, 900, second),
+                                            sample(true, true, 900, 900, 900, second),
                                             0,
                                             1_000L * second)
                                     .millis())
@@ -52,7 +63,7 @@ class PendingWorkTest {
         for (long second = 0; second <= 10; second++) {
             long end = 1_000 * second;
             millis =
-                    work.delay(new Sample(true, false, end, end / 4, end, end), 0, 1_000 * second)
+                    work.delay(sample(true, false, end, end / 4, end, end), 0, 1_000 * second)
                             .millis();
         }
         assertThat(millis).isEqualTo(7_000);
@@ -63,13 +74,10 @@ class PendingWorkTest {
     void commitsThatEachTakeSecondsAreTooSlow(long syncMillis, boolean isTooSlow) {
         for (long now = 0; now <= 8_000; now += ProgressWatch.INTERVAL_MILLIS) {
             long done = now / syncMillis;
-            assertThat(
-                            work.delay(new Sample(true, true, done + 1, done, done, done), 0, now)
-                                    .millis())
+            assertThat(work.delay(sample(true, true, done + 1, done, done, done), 0, now).millis())
                     .isLessThan(syncMillis);
         }
-        assertThat(work.slowCommitPeriodMillis() >= ProgressWatch.STALLED_MILLIS)
-                .isEqualTo(isTooSlow);
+        assertThat(work.slowCommitPeriodMillis() >= Fitness.STALLED_MILLIS).isEqualTo(isTooSlow);
     }
 
     @Test
