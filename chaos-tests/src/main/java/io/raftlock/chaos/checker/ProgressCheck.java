@@ -12,14 +12,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * While at most one node has a fault, grants resume within a fixed bound, and no holder with the
- * default TTL loses its lock. Unlike in the {@link LivenessCheck}, nothing extends the bound.
+ * While only a minority of the nodes has faults, grants resume within a fixed bound, and no client
+ * with the default TTL loses its session or a lock. Unlike in the {@link LivenessCheck}, nothing
+ * extends the bound.
  */
 public final class ProgressCheck extends Check {
     /** The number of the invariant. */
     public static final int INVARIANT = 31;
 
     private static final Duration BOUND = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
     ProgressCheck() {
         super(
@@ -34,7 +36,7 @@ public final class ProgressCheck extends Check {
         RunHistory history = evidence.history();
         SteadyGrants steady = SteadyGrants.of(history);
         List<FaultInterval> excuses =
-                history.faults().stream().filter(fault -> !hitsOneNode(fault, history)).toList();
+                history.faults().stream().filter(fault -> !hitsMinority(fault, history)).toList();
         findings.examined(steady.grants().size());
         for (Window gap : steady.gaps()) {
             Duration counted = longestOutside(gap, excuses);
@@ -63,14 +65,40 @@ public final class ProgressCheck extends Check {
                 }
             }
         }
+        checkSessions(history, excuses, findings);
     }
 
-    private static boolean hitsOneNode(FaultInterval fault, RunHistory history) {
+    /** The workload's holds are short, so most lost sessions take no lock with them. */
+    private static void checkSessions(
+            RunHistory history, List<FaultInterval> excuses, Findings findings) {
+        Set<String> clients = SteadyGrants.clients(history);
+        List<Event.SessionSeen> losses =
+                history.all(Event.SessionSeen.class)
+                        .filter(seen -> seen.state().equals("LOST"))
+                        .filter(seen -> clients.contains(seen.client()))
+                        .toList();
+        for (Event.SessionSeen loss : losses) {
+            long fromNanos = loss.atNanos() - DEFAULT_TTL.toNanos();
+            if (excuses.stream().noneMatch(fault -> fault.touches(fromNanos, loss.atNanos()))) {
+                findings.add(
+                        "%s lost its session, although a majority was healthy"
+                                .formatted(loss.client()),
+                        loss.atNanos());
+            }
+        }
+    }
+
+    private static boolean hitsMinority(FaultInterval fault, RunHistory history) {
         Set<String> hit = new HashSet<>();
         history.faults().stream()
                 .filter(other -> other.touches(fault.beganNanos(), fault.endedNanos()))
                 .forEach(other -> hit.addAll(other.targets()));
-        return hit.size() <= 1
+        long nodes =
+                history.all(Event.NodeStarted.class)
+                        .map(Event.NodeStarted::node)
+                        .distinct()
+                        .count();
+        return hit.size() <= Math.max(1, (nodes - 1) / 2)
                 && history.all(Event.ClientStarted.class)
                         .noneMatch(client -> hit.contains(client.process()));
     }

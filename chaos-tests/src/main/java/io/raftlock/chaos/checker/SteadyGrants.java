@@ -18,13 +18,16 @@ import java.util.stream.Collectors;
 record SteadyGrants(List<Operation> grants, List<Window> gaps) {
     static final String WORKLOAD = "STEADY";
 
+    static Set<String> clients(RunHistory history) {
+        return history.all(Event.ClientStarted.class)
+                .filter(client -> client.workload().equals(WORKLOAD))
+                .map(Event.ClientStarted::client)
+                .collect(Collectors.toSet());
+    }
+
     /** Has no gaps if the run lacks that workload. */
     static SteadyGrants of(RunHistory history) {
-        Set<String> clients =
-                history.all(Event.ClientStarted.class)
-                        .filter(client -> client.workload().equals(WORKLOAD))
-                        .map(Event.ClientStarted::client)
-                        .collect(Collectors.toSet());
+        Set<String> clients = clients(history);
         long endNanos = history.beganNanos(Event.Phase.FINAL).orElse(history.endNanos());
         List<Operation> grants =
                 history.operations().stream()

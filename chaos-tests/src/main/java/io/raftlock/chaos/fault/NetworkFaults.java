@@ -92,14 +92,21 @@ final class NetworkFaults {
         return new Shaped(touching(targets), shape);
     }
 
-    /** Loses large packets where entries flow: to a follower, and from any other target. */
+    /**
+     * Loses large packets where entries flow: to a follower, from the leader, or in both directions
+     * between a minority and the other nodes.
+     */
     ActiveFault loseLarge(Targets targets, Step step) {
+        Shape shape = Shape.packetLimit(step.amount());
+        if (step.role() == Role.MINORITY) {
+            return new Shaped(Partitions.apart(Set.copyOf(targets.nodes()), nodes), shape);
+        }
         String node = targets.nodes().get(0);
         return new Shaped(
                 step.role() == Role.FOLLOWER
                         ? Partitions.inwards(node, nodes)
                         : Partitions.outwards(node, nodes),
-                Shape.packetLimit(step.amount()));
+                shape);
     }
 
     private Set<Link> touching(Targets targets) {

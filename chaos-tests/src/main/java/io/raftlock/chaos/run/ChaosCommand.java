@@ -132,7 +132,7 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--half-working",
             description =
-                    "A random run with a light load and one half-working node at a time, which fails if grants stop for 5 s.")
+                    "A random run with a light load and one or two half-working nodes at a time, which fails if grants stop for 5 s despite a healthy majority.")
     private boolean halfWorking;
 
     @Option(

@@ -66,7 +66,7 @@ public enum FaultKind {
     /** Limit for each of its links in kilobytes per second. */
     THROTTLE(FaultCategory.PACKET, 10_000, LEADER, FOLLOWER, EVERYBODY),
     /** Size in bytes above which its packets to other nodes are lost, as with a wrong MTU. */
-    LOSE_LARGE(FaultCategory.PACKET, 5_000, LEADER, FOLLOWER),
+    LOSE_LARGE(FaultCategory.PACKET, 5_000, LEADER, FOLLOWER, MINORITY),
     /** All traffic to and from it, including that of clients, is held back until the end. */
     JAM(FaultCategory.PACKET, 5_000, LEADER, FOLLOWER, CLIENT),
     /** Links are cut one after the other, and restored in another order. */

@@ -7,15 +7,19 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
- * Generates schedules in which one node at a time half works, under a load that two cores can
- * carry. Each fault lasts twice as long as the cluster may need to get around it.
+ * Generates schedules in which one or two nodes at a time half work, under a load that two cores
+ * can carry. Each fault lasts twice as long as the cluster may need to get around it.
  */
 public final class HalfWorkingSchedules {
     private static final List<String> CLIENTS = List.of("STEADY", "FENCED_STORE", "SESSIONS");
     private static final int HOLD_MILLIS = 11_000;
     private static final int RECOVERY_MILLIS = 6_000;
+
+    /** How long a follower lags before the leader becomes slow too. */
+    private static final int LAG_MILLIS = 3_000;
 
     /** Nothing can be granted during this step, for long enough that the nodes must say so. */
     private static final Step OUTAGE =
@@ -29,11 +33,14 @@ public final class HalfWorkingSchedules {
         }
     }
 
+    private static final Fault SLOW_DISK = new Fault(FaultKind.SLOW_DISK, 300, 3_000);
+    private static final Fault LOSE_LARGE = new Fault(FaultKind.LOSE_LARGE, 250, 300);
+
     private static final List<Fault> FAULTS =
             List.of(
                     new Fault(FaultKind.BLOCK_LOG, 0, 0),
-                    new Fault(FaultKind.SLOW_DISK, 300, 3_000),
-                    new Fault(FaultKind.LOSE_LARGE, 250, 300),
+                    SLOW_DISK,
+                    LOSE_LARGE,
                     new Fault(FaultKind.THROTTLE, 4, 32),
                     new Fault(FaultKind.STARVE, 3, 10));
 
@@ -41,34 +48,55 @@ public final class HalfWorkingSchedules {
 
     /**
      * Generates rounds with each fault on the leader, one on a follower, and an outage of all
-     * disks. The schedule has no steps if none of these faults is possible.
+     * disks. With five nodes, a follower has a fault along with the leader. With three, each round
+     * also has a slow leader beside a lagging follower. The schedule has no steps if none of these
+     * faults is possible.
      */
     public static Schedule draw(long seed, int nodes, Set<FaultKind> possible, long millis) {
         List<Fault> faults =
                 FAULTS.stream().filter(fault -> possible.contains(fault.kind)).toList();
         Random random = new Random(seed);
         List<Step> steps = new ArrayList<>();
-        Deque<Step> round = new ArrayDeque<>();
+        Deque<List<Step>> round = new ArrayDeque<>();
         int after = 0;
         for (long at = 0; at < millis && !faults.isEmpty(); at += after) {
             if (round.isEmpty()) {
-                round.addAll(round(faults, random));
+                round.addAll(round(faults, nodes, random));
             }
-            Step next = round.remove().after(after);
-            steps.add(next);
-            after = next.holdMillis() + RECOVERY_MILLIS;
+            List<Step> together = round.remove();
+            steps.add(together.get(0).after(after));
+            for (Step later : together.subList(1, together.size())) {
+                steps.add(later);
+                at += later.afterMillis();
+            }
+            after = together.get(together.size() - 1).holdMillis() + RECOVERY_MILLIS;
         }
         return new Schedule(seed, nodes, CLIENTS, steps);
     }
 
-    private static List<Step> round(List<Fault> faults, Random random) {
-        List<Step> steps = new ArrayList<>();
-        faults.forEach(fault -> steps.add(fault.of(Role.LEADER, random)));
-        steps.add(faults.get(random.nextInt(faults.size())).of(Role.FOLLOWER, random));
-        if (faults.stream().anyMatch(fault -> fault.kind == OUTAGE.kind())) {
-            steps.add(OUTAGE);
+    /** Returns groups of steps that end together. */
+    private static List<List<Step>> round(List<Fault> faults, int nodes, Random random) {
+        List<List<Step>> groups = new ArrayList<>();
+        Supplier<Step> ofFollower =
+                () -> faults.get(random.nextInt(faults.size())).of(Role.FOLLOWER, random);
+        for (Fault fault : faults) {
+            Step ofLeader = fault.of(Role.LEADER, random);
+            groups.add(nodes > 3 ? List.of(ofFollower.get(), ofLeader) : List.of(ofLeader));
         }
-        Collections.shuffle(steps, random);
-        return steps;
+        groups.add(List.of(ofFollower.get()));
+        if (nodes > 3 && faults.contains(LOSE_LARGE)) {
+            groups.add(List.of(LOSE_LARGE.of(Role.MINORITY, random)));
+        } else if (faults.containsAll(List.of(LOSE_LARGE, SLOW_DISK))) {
+            groups.add(
+                    List.of(
+                            LOSE_LARGE.of(Role.FOLLOWER, random).atLeast(LAG_MILLIS + HOLD_MILLIS),
+                            Step.of(LAG_MILLIS, FaultKind.SLOW_DISK, Role.LEADER, HOLD_MILLIS)
+                                    .amount(random.nextInt(2_000, HOLD_MILLIS))));
+        }
+        if (faults.contains(SLOW_DISK)) {
+            groups.add(List.of(OUTAGE));
+        }
+        Collections.shuffle(groups, random);
+        return groups;
     }
 }

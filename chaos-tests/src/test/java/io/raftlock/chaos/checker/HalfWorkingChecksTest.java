@@ -37,6 +37,18 @@ class HalfWorkingChecksTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"3, n1, 1", "3, n1 n2, 0", "5, n1 n2, 1", "5, n1 n2 n3, 0"})
+    void faultsOfAMinorityCostNoSession(int nodes, String targets, int violations) {
+        for (int node = 1; node <= nodes; node++) {
+            run.event(new Event.NodeStarted(0, "n" + node, 1, node));
+        }
+        run.fault(0, "slow", targets, 1_000, 12_000, "yes");
+        run.event(new Event.SessionSeen(13_000 * RunFixture.MILLI, "A", "LOST", 1, ""));
+        gapUntil(2_000);
+        assertThat(new ProgressCheck().check(run.evidence())).hasSize(violations);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "10999, true, true, 0",
         "11000, true, false, 1",
