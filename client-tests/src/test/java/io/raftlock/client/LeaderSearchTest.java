@@ -160,6 +160,42 @@ class LeaderSearchTest extends SimulatedClient {
         assertThat(cluster.connects).containsExactly(cluster.nodes.get(2).address);
     }
 
+    /** The leader steps down without a successor, and names one 10 ms later. */
+    private void handOver() {
+        loop.advance(Duration.ofMillis(10));
+        cluster.elect(-1);
+        cluster.connects.clear();
+        loop.advance(Duration.ofMillis(10));
+        cluster.elect(2);
+        cluster.nodes.get(0).nameLeader();
+    }
+
+    @Test
+    void anIdleClientLetsOthersReachTheSuccessorFirst() {
+        openSession();
+        handOver();
+        loop.advance(Duration.ofMillis(130));
+        assertThat(cluster.connects).isEmpty();
+        loop.advance(Duration.ofMillis(600));
+        assertThat(cluster.connects).containsExactly(cluster.nodes.get(2).address);
+    }
+
+    @Test
+    void anAcquireEndsThatWait() {
+        openSession();
+        handOver();
+        loop.advance(Duration.ofMillis(10));
+        assertThat(timeUntilDone(lock.acquireAsync(), TTL)).isLessThan(Duration.ofMillis(20));
+    }
+
+    @Test
+    void aReleaseEndsThatWait() {
+        LockGrant grant = valueOf(lock.acquireAsync());
+        handOver();
+        loop.advance(Duration.ofMillis(10));
+        assertThat(timeUntilDone(grant.releaseAsync(), TTL)).isLessThan(Duration.ofMillis(20));
+    }
+
     @Test
     void aNodeThatIsNamedBeforeItLeadsIsGivenTimeToBegin() {
         openSession();

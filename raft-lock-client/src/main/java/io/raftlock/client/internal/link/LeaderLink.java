@@ -29,6 +29,9 @@ import java.util.random.RandomGenerator;
  *
  * <p>If the leader stops responding, a {@link SuccessorWatch} watches for the next leader.
  *
+ * <p>When a leader steps down, all its clients look for the successor at once. An idle client
+ * therefore first waits for a short random time, so that those with calls get there before it.
+ *
  * <p>Behind a load balancer, the leader's advertised address may be unreachable. The link then
  * reconnects through the balancer until it reaches the leader, with pauses determined by {@link
  * Redials}.
@@ -61,6 +64,9 @@ public final class LeaderLink {
      */
     private static final long SUCCESSOR_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
+    /** Idle clients spread out over this fraction of their silence timeout: 0.55 s by default. */
+    private static final int SILENCE_PER_YIELD = 3;
+
     /** The backoff is reset after a connection to the leader has lasted this long. */
     private static final long STABLE_LEADER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -77,6 +83,7 @@ public final class LeaderLink {
     private final Owner owner;
     private final Settings settings;
     private final ClusterGate<Address> gate;
+    private final RandomGenerator random;
     private final Backoff backoff;
     private final Redials redials;
     private final SuccessorWatch successorWatch;
@@ -140,6 +147,9 @@ public final class LeaderLink {
 
         /** Whether the client may still hold locks, and so must not move to another cluster. */
         boolean hasLiveLease();
+
+        /** Whether an acquire is queued, so that its grant may arrive at any time. */
+        boolean hasQueuedAcquires();
     }
 
     /** Handles the response to one request. */
@@ -164,6 +174,7 @@ public final class LeaderLink {
         this.transport = transport;
         this.endpoints = endpoints;
         this.owner = owner;
+        this.random = random;
         this.searchLog = new SearchLog(endpoints);
         this.settings = settings;
         this.credentialsCheck = new CredentialsCheck(settings.hello().login());
@@ -187,6 +198,14 @@ public final class LeaderLink {
     public void connect() {
         if (!closed && currentAttempt == null && pauseTimer == null) {
             connectTo(endpoints.next(), Trigger.ROUND_ROBIN);
+        }
+        endYield();
+    }
+
+    /** Ends the wait of an idle client, because it has a call now. Does not call the owner back. */
+    public void endYield() {
+        if (currentAttempt != null && currentAttempt.isYielding) {
+            currentAttempt.yieldFor(0);
         }
     }
 
@@ -458,6 +477,11 @@ public final class LeaderLink {
         /** Whether the next attempt reconnects through a load balancer; see {@link Redials}. */
         private boolean shouldRedial;
 
+        /** Whether this idle client lets others go first, and whom the node has announced since. */
+        private boolean isYielding;
+
+        private @Nullable Address announcedLeader;
+
         private boolean hasCheckedCredentials;
         private boolean isConfirmedLeader;
         private long leaderSinceNanos;
@@ -511,6 +535,15 @@ public final class LeaderLink {
         public void onLeaderReported(@Nullable Address leader, boolean isPush) {
             if (isPush && address.equals(leader)) {
                 resume();
+            } else if (isYielding) {
+                announcedLeader = leader;
+            } else if (isPush && leader == null && isUp && isConfirmedLeader && isIdle()) {
+                isYielding = true;
+                announcedLeader = null;
+                yieldFor(
+                        SUCCESSOR_TIMEOUT_NANOS
+                                + random.nextLong(settings.silenceNanos() / SILENCE_PER_YIELD));
+                suspend();
             } else if (isPush && leader != null && endpoints.mayBeBehind(leader, address)) {
                 resendRequests();
             } else if (leader != null && mayFollowHint(leader, address)) {
@@ -518,6 +551,24 @@ public final class LeaderLink {
             } else if (!awaitsLeader) {
                 planRedial(leader);
                 waitForLeader();
+            }
+        }
+
+        private boolean isIdle() {
+            return !connection.hasCalls() && !owner.hasQueuedAcquires();
+        }
+
+        private void yieldFor(long nanos) {
+            leaderTimer.cancel();
+            leaderTimer = loop.schedule(this::stopYielding, nanos);
+        }
+
+        private void stopYielding() {
+            isYielding = false;
+            planRedial(null);
+            waitForLeader();
+            if (announcedLeader != null) {
+                onLeaderReported(announcedLeader, true);
             }
         }
 
@@ -561,6 +612,7 @@ public final class LeaderLink {
         private void resume() {
             if (awaitsLeader) {
                 awaitsLeader = false;
+                isYielding = false;
                 leaderTimer.cancel();
                 isUp = true;
                 owner.linkUp();

@@ -286,6 +286,10 @@ final class NodeConnection implements Transport.Listener {
                 && (request instanceof Request.KeepAlive || request instanceof Request.Describe);
     }
 
+    boolean hasCalls() {
+        return !conversation.unanswered().isEmpty();
+    }
+
     /** Drops all pending requests without calling their handlers. */
     void dropCalls() {
         conversation.unanswered().clear();

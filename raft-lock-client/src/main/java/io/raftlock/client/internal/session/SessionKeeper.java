@@ -285,6 +285,12 @@ public final class SessionKeeper
     }
 
     @Override
+    public boolean hasQueuedAcquires() {
+        ClientSession current = session;
+        return current != null && current.hasQueuedAcquires();
+    }
+
+    @Override
     public void linkDown() {
         connectionWatch.serviceInterrupted();
         ClientSession current = session;

@@ -117,6 +117,12 @@ final class GroupProgress implements AutoCloseable {
                 : new Leadership(localView.role(), localView.term(), false, reportedLeader);
     }
 
+    /** See {@link ProgressWatch#steadyVoters}. */
+    List<String> steadyVoters() {
+        ProgressWatch currentWatch = watch;
+        return currentWatch == null ? List.of() : currentWatch.steadyVoters();
+    }
+
     /** Returns whether the cluster can currently grant locks, and which voters lag behind. */
     Response.Progress current() {
         ProgressWatch currentWatch = watch;

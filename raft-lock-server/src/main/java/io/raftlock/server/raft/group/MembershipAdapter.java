@@ -22,6 +22,7 @@ record MembershipAdapter(
         Proposer proposer,
         ReplicatedState state,
         GroupLeadership leadership,
+        GroupProgress progress,
         Supplier<Node> runningNode,
         Supplier<Response.ClusterView> view)
         implements MembershipChanger.Group {
@@ -57,6 +58,11 @@ record MembershipAdapter(
         if (!leadership.transfer(Polling.deadlineIn(LeadershipTransfer.TIMEOUT))) {
             LOG.warn("No other member has taken leadership yet");
         }
+    }
+
+    @Override
+    public List<String> steadyVoters() {
+        return progress.steadyVoters();
     }
 
     @Override

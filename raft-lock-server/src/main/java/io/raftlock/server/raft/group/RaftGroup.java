@@ -184,7 +184,12 @@ public final class RaftGroup implements ReplicatedLog {
             Joining joining =
                     members.open(
                             new MembershipAdapter(
-                                    proposer, state, leadership, this::runningNode, this::view));
+                                    proposer,
+                                    state,
+                                    leadership,
+                                    progress,
+                                    this::runningNode,
+                                    this::view));
             TransportSettings transport =
                     TransportSettings.of(
                             settings.self().peer().getEndpoint(),

@@ -15,6 +15,7 @@ import io.raftlock.server.lock.MembershipStep;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Verdict;
+import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -47,6 +49,9 @@ public final class MembershipChanger implements AutoCloseable {
     private static final long ADVANCE_INTERVAL_MILLIS = 200;
     private static final int MAX_QUEUED_REQUESTS = 16;
 
+    /** How long a leader that is being removed waits for voters to catch up. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
+
     /** The operations that the changer needs from this node's Raft group. */
     public interface Group {
         /** Returns the term in which this node leads, or 0. */
@@ -66,6 +71,9 @@ public final class MembershipChanger implements AutoCloseable {
          * Transfers leadership to another member, if one takes over before the transfer times out.
          */
         void transferLeadership();
+
+        /** Returns the ids of the other voters that are not catching up. */
+        List<String> steadyVoters();
 
         /** Returns the members as this node sees them. */
         List<Response.MemberView> members();
@@ -429,7 +437,14 @@ public final class MembershipChanger implements AutoCloseable {
     private void remove(long term, Membership current, MembershipStep.Remove step) {
         MemberRecord member = current.voter(step.id()).orElseThrow();
         if (Peers.of(member).equals(group.node().getNodeId().getPeerId())) {
-            // The next leader removes this node.
+            // The next leader removes this node. A new voter has the whole log, but until it has
+            // applied it, it would slow the handover and send clients to the wrong leader.
+            Polling.until(
+                    () ->
+                            group.leaderTerm() != term
+                                    || thread.isShutdown()
+                                    || group.steadyVoters().size() >= current.voters().size() - 1,
+                    Polling.deadlineIn(CATCH_UP_TIMEOUT));
             group.transferLeadership();
         } else {
             changeVoters(term, current, member, /* isAddition= */ false);

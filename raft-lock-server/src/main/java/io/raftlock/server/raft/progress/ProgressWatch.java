@@ -71,6 +71,7 @@ public final class ProgressWatch {
     private volatile String reportedLeader = "";
     private volatile List<String> laggingVoters = List.of();
     private volatile List<String> successors = List.of();
+    private volatile List<String> steadyVoters = List.of();
 
     public ProgressWatch(
             String nodeId, WatchedNode node, TransportSettings transport, long nowNanos) {
@@ -109,6 +110,13 @@ public final class ProgressWatch {
         return successors;
     }
 
+    /**
+     * Returns the ids of the other voters that are not catching up, including those that are down.
+     */
+    public List<String> steadyVoters() {
+        return steadyVoters;
+    }
+
     /** Takes a sample, and acts on it. */
     public void check(long nowNanos) {
         nowMillis +=
@@ -137,6 +145,11 @@ public final class ProgressWatch {
                                         handover.reason(),
                                         handover.successor()));
         successors = Fitness.rank(view.others()).stream().map(Voter::id).toList();
+        steadyVoters =
+                view.others().stream()
+                        .filter(voter -> !voter.isCatchingUp())
+                        .map(Voter::id)
+                        .toList();
         updateHealth(view);
     }
 

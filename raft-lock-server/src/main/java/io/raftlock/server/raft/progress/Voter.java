@@ -40,6 +40,10 @@ record Voter(
         return condition().filter(PeerReport.Condition::isReplaying).isPresent();
     }
 
+    boolean isCatchingUp() {
+        return isReplaying() || applyLagMillis >= Fitness.SLOW_LAG_MILLIS;
+    }
+
     /** Returns the voters that receive this one's link probes, or empty if it is not probing. */
     Optional<Set<String>> reach() {
         return condition().flatMap(PeerReport.Condition::reach);
