@@ -190,7 +190,9 @@ class LeaderSearchTest extends SimulatedClient {
 
     @Test
     void aReleaseEndsThatWait() {
-        LockGrant grant = valueOf(lock.acquireAsync());
+        CompletableFuture<LockGrant> future = lock.acquireAsync();
+        timeUntilDone(future, TTL);
+        LockGrant grant = valueOf(future);
         handOver();
         loop.advance(Duration.ofMillis(10));
         assertThat(timeUntilDone(grant.releaseAsync(), TTL)).isLessThan(Duration.ofMillis(20));

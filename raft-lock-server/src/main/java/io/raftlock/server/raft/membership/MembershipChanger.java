@@ -35,6 +35,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -90,6 +91,8 @@ public final class MembershipChanger implements AutoCloseable {
     // Owned by the changer's thread.
     private boolean isAdvanceScheduled;
     private boolean isVoterChangeInProgress;
+    private long ownRemovalTerm;
+    private BooleanSupplier catchUpDeadline = () -> true;
 
     /**
      * The last membership whose first pending step the engine has carried out. Until the membership
@@ -439,13 +442,14 @@ public final class MembershipChanger implements AutoCloseable {
         if (Peers.of(member).equals(group.node().getNodeId().getPeerId())) {
             // The next leader removes this node. A new voter has the whole log, but until it has
             // applied it, it would slow the handover and send clients to the wrong leader.
-            Polling.until(
-                    () ->
-                            group.leaderTerm() != term
-                                    || thread.isShutdown()
-                                    || group.steadyVoters().size() >= current.voters().size() - 1,
-                    Polling.deadlineIn(CATCH_UP_TIMEOUT));
-            group.transferLeadership();
+            if (ownRemovalTerm != term) {
+                ownRemovalTerm = term;
+                catchUpDeadline = Polling.deadlineIn(CATCH_UP_TIMEOUT);
+            }
+            if (group.steadyVoters().size() >= current.voters().size() - 1
+                    || catchUpDeadline.getAsBoolean()) {
+                group.transferLeadership();
+            }
         } else {
             changeVoters(term, current, member, /* isAddition= */ false);
         }

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 
+import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.Patience;
+import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Outcome;
@@ -90,6 +92,41 @@ class HalfWorkingFaultsTest {
         stuck.clear();
         await(() -> group.leader().progress().behind().isEmpty(), "it has caught up");
         assertThat(group.fatal).isEmpty();
+    }
+
+    @Test
+    void aRequestedHandoverPassesOverAStalledVoter() {
+        group.makeLeader("n1");
+        stall("n2");
+
+        assertThat(group.leader().transferLeadership(Polling.deadlineIn(Patience.LONG))).isTrue();
+
+        assertThat(group.leaderId()).isEqualTo("n3");
+    }
+
+    @Test
+    void aLeaderThatIsBeingRemovedLetsAVoterCatchUpFirst() {
+        group.makeLeader("n1");
+        RaftGroup leader = group.nodes.get("n1");
+        group.perform(new Command.RaiseFormat(Formats.NEWEST));
+        await(() -> leader.read(LockStateMachine::membership).isKnown(), "the members are known");
+        stall("n2");
+        long term = leader.leadership().term();
+        long index = leader.progress().appliedIndex();
+
+        leader.changeMembership(new MembershipChange.Remove("n1"), response -> {});
+        // Each attempt to advance the change appends an entry.
+        await(() -> leader.progress().appliedIndex() > index + 5, "it has waited");
+        assertThat(leader.leadership().term()).isEqualTo(term);
+
+        stuck.clear();
+        await(() -> !group.leaderId().equals("n1"), "it hands over");
+    }
+
+    private void stall(String follower) {
+        stuck.add(follower);
+        group.openSession();
+        await(() -> group.leader().progress().behind().equals(List.of(follower)), "it is behind");
     }
 
     @Test
