@@ -40,14 +40,21 @@ public final class LinkProbes {
     private final Map<Endpoint, Result> results = new ConcurrentHashMap<>();
     private final LongSupplier nanoTime;
     private volatile long endNanos;
+    private volatile boolean sparesLeader;
 
     LinkProbes(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         endNanos = nanoTime.getAsLong();
     }
 
-    /** Starts or continues probing for a few seconds. */
-    void request() {
+    /**
+     * Starts or continues probing for a few seconds.
+     *
+     * @param sparesLeader whether to assume that the link to the leader works. On a narrow link, a
+     *     probe would delay the responses to its heartbeats, and could make it step down
+     */
+    void request(boolean sparesLeader) {
+        this.sparesLeader = sparesLeader;
         endNanos = nanoTime.getAsLong() + DURATION_NANOS;
     }
 
@@ -61,7 +68,7 @@ public final class LinkProbes {
     }
 
     /** Sends a probe if one is due. Must be called several times a second, by one thread. */
-    void probe(Endpoint peer, PeerLink link) {
+    void probe(Endpoint peer, boolean isLeader, PeerLink link) {
         Result last = results.get(peer);
         if (!isProbing()) {
             // A stalled connection stays open: the peer would not notice its end, and keep it.
@@ -72,6 +79,9 @@ public final class LinkProbes {
         }
         long nowNanos = nanoTime.getAsLong();
         if (last != null && nowNanos - last.sentNanos() < INTERVAL_NANOS) {
+            return;
+        } else if (isLeader && sparesLeader) {
+            results.putIfAbsent(peer, new Result(nowNanos - INTERVAL_NANOS, true));
             return;
         }
         results.put(peer, new Result(nowNanos, reaches(peer)));

@@ -95,7 +95,7 @@ final class NettyRpcClient implements RpcClient {
                             links(peer).startConnecting();
                             introduceAgain(peer);
                             settings.pings().ping(peer, links(peer).pings());
-                            settings.pings().probes().probe(peer, links(peer).probes());
+                            settings.pings().probe(peer, links(peer).probes());
                         });
     }
 

@@ -44,6 +44,10 @@ public final class PeerPings {
     private static final PingRequest PING_WITH_PROBES =
             PingRequest.newBuilder().setSendTimestamp(1).build();
 
+    /** The same from a delayed leader, whose links may be too full for probes. */
+    private static final PingRequest PING_WITH_PROBES_TO_OTHERS =
+            PingRequest.newBuilder().setSendTimestamp(2).build();
+
     /**
      * A peer's response to a ping.
      *
@@ -79,7 +83,7 @@ public final class PeerPings {
         ownReport = report.encode();
     }
 
-    /** Sets whether to ping several times a second, because a decision needs fresh reports. */
+    /** Sets whether to ping several times a second, because this node's work is delayed. */
     public void setUrgent(boolean urgent) {
         isUrgent = urgent;
     }
@@ -125,9 +129,10 @@ public final class PeerPings {
                 && nanoTime.getAsLong() - previousReply.nanos() < INTERVAL_NANOS) {
             return;
         }
+        PingRequest probeRequest = isUrgent ? PING_WITH_PROBES_TO_OTHERS : PING_WITH_PROBES;
         try {
             link.call(
-                    isRequestingProbes ? PING_WITH_PROBES : PING,
+                    isRequestingProbes ? probeRequest : PING,
                     (answer, failure) -> {
                         if (answer instanceof ErrorResponse reply) {
                             recordReply(peer, reply);
@@ -137,6 +142,13 @@ public final class PeerPings {
         } catch (RemotingException e) {
             LOG.debug("{} could not be pinged", peer, e);
         }
+    }
+
+    /** Probes the link to the peer if that is due. */
+    void probe(Endpoint peer, PeerLink link) {
+        boolean isLeader =
+                lastReply(peer).flatMap(Reply::report).filter(PeerReport::isLeader).isPresent();
+        probes.probe(peer, isLeader, link);
     }
 
     void recordReply(Endpoint peer, ErrorResponse reply) {
@@ -170,8 +182,9 @@ public final class PeerPings {
     record Processor(PeerPings pings) implements RpcProcessor<Message> {
         @Override
         public void handleRequest(RpcContext context, Message request) {
-            if (request.equals(PING_WITH_PROBES)) {
-                pings.probes.request();
+            boolean sparesLeader = request.equals(PING_WITH_PROBES_TO_OTHERS);
+            if (sparesLeader || request.equals(PING_WITH_PROBES)) {
+                pings.probes.request(sparesLeader);
             }
             context.sendResponse(pings.ownReply());
         }

@@ -305,7 +305,8 @@ final class ModelCluster {
             }
             Set<String> reached = new HashSet<>();
             for (Node other : nodes) {
-                if (other != this && carries(this, other, true)) {
+                boolean isSpared = other == leader && other.delay().millis() > 0;
+                if (other != this && (isSpared || carries(this, other, true))) {
                     reached.add(other.id);
                 }
             }

@@ -17,6 +17,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 class PeerPingsTest {
     private final List<Runnable> cleanUps = new ArrayList<>();
     private final List<Endpoint> members = new CopyOnWriteArrayList<>();
+    private final List<Endpoint> pinged = new CopyOnWriteArrayList<>();
     private final AtomicLong nanos = new AtomicLong();
 
     @AfterEach
@@ -53,10 +55,17 @@ class PeerPingsTest {
                                 new PeerFormats(2),
                                 Introductions.NONE,
                                 TransportSecurity.PLAIN,
-                                LinkFaults.NONE),
+                                this::countPings),
                         300);
         cleanUps.add(client::shutdown);
         return new Peer(self, pings);
+    }
+
+    private LinkFaults.Fate countPings(Endpoint from, Endpoint to, RaftMessage message) {
+        if (message == RaftMessage.PING_REQUEST) {
+            pinged.add(to);
+        }
+        return LinkFaults.Fate.DELIVERED;
     }
 
     private Endpoint addMember(ServerSocket port) {
@@ -85,6 +94,22 @@ class PeerPingsTest {
                         .doesNotContain("Connected to peer " + silent);
             }
         }
+    }
+
+    @Test
+    void aDelayedLeaderIsNotProbed() {
+        Peer leader = start();
+        leader.pings().publish(new PeerReport(true, 1, 500, 0, false, "", "", Optional.empty()));
+        Peer follower = start();
+        await(() -> follower.pings().lastReply(leader.address()).isPresent(), "it is known");
+        // The clock stands still, so no regular ping is due any more.
+        pinged.clear();
+
+        leader.pings().setUrgent(true);
+        leader.pings().setRequestingProbes(true);
+
+        await(() -> follower.pings().probes().reaches(leader.address()), "it counts as reached");
+        assertThat(pinged).doesNotContain(leader.address());
     }
 
     @Test
