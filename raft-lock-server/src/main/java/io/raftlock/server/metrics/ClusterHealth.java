@@ -55,12 +55,18 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
 
     /** Returns how many more voters may fail before the majority is lost. */
     public int failureTolerance() {
-        int healthyVoters =
-                (int)
-                        votingMembers()
-                                .filter(member -> member.isReachable() && !isBehind(member))
-                                .count();
-        return Math.max(0, healthyVoters - (voters() / 2 + 1));
+        return Math.max(0, spareVoters());
+    }
+
+    /** Whether a majority of the voters is reachable, and neither stalled nor far behind. */
+    public boolean hasHealthyMajority() {
+        return spareVoters() >= 0;
+    }
+
+    private int spareVoters() {
+        long healthyVoters =
+                votingMembers().filter(member -> member.isReachable() && !isBehind(member)).count();
+        return (int) healthyVoters - (voters() / 2 + 1);
     }
 
     /**

@@ -18,6 +18,7 @@ import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.LogListener;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
+import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.metrics.GroupMetrics;
 import io.raftlock.server.raft.EntryObserver;
 import io.raftlock.server.raft.Failures;
@@ -411,14 +412,26 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     /**
-     * Starts to transfer leadership, and returns at once.
+     * Starts to transfer leadership, and returns at once. Refuses if stalled voters would keep a
+     * successor from serving, because this leader may still be keeping sessions alive.
      *
      * @param memberId the target voter, which may be this node, or empty to pick the best other
      *     voter
      * @param done called once, on any thread, with the reason for a failure, or empty on success
      */
     public void transferLeadership(String memberId, Consumer<Optional<String>> done) {
-        leadership.requestTransfer(memberId, done);
+        Response.Progress current = progress();
+        if (current.behind().isEmpty()
+                || memberId.equals(settings.nodeId())
+                || new ClusterHealth(view().members(), current).hasHealthyMajority()) {
+            leadership.requestTransfer(memberId, done);
+        } else {
+            done.accept(
+                    Optional.of(
+                            ("a new leader would have no healthy majority, and clients could lose their locks:"
+                                            + " first repair the voters that are down, stalled or far behind (%s)")
+                                    .formatted(String.join(", ", current.behind()))));
+        }
     }
 
     // -- members

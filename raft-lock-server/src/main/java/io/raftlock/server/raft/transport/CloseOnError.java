@@ -22,7 +22,11 @@ final class CloseOnError extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof IOException) {
+        OutboundConnection outbound = ctx.pipeline().get(OutboundConnection.class);
+        if (cause instanceof IOException && outbound != null && !outbound.isAccepted()) {
+            // A proxy accepts and then resets every connection to a node that is down.
+            LOG.debug("{} did not answer", ctx.channel().remoteAddress(), cause);
+        } else if (cause instanceof IOException) {
             // Log the address rather than the channel. The first call to Channel.toString() takes
             // 30 ms, which on this thread would delay the detection of a leader's crash.
             LOG.info(

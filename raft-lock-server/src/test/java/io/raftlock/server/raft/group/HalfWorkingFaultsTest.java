@@ -31,7 +31,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -121,6 +123,22 @@ class HalfWorkingFaultsTest {
 
         stuck.clear();
         await(() -> !group.leaderId().equals("n1"), "it hands over");
+    }
+
+    @Test
+    void aTransferIsRefusedWhileAMajorityIsStalled() {
+        group.makeLeader("n1");
+        RaftGroup leader = group.nodes.get("n1");
+        stall("n2");
+        stuck.add("n1");
+        leader.propose(new Command.Stamp(), verdict -> {});
+        await(() -> leader.progress().behind().size() == 2, "both are behind");
+
+        CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
+        leader.transferLeadership("", refusal::complete);
+
+        assertThat(refusal.join().orElseThrow()).contains("no healthy majority", "(n1, n2)");
+        assertThat(leader.isLeading()).isTrue();
     }
 
     private void stall(String follower) {
