@@ -103,6 +103,8 @@ is_current() {
     local mark module sources=("$root/pom.xml") inputs=("$1" raft-lock-client)
     mark=$(built_jar "$1") || return 1
     ! $for_help || return 0
+    # An interrupted build may have left half a jar.
+    [[ ! -e ${mark%/*}/.building ]] || return 1
     [[ ! ${mark%/*}/.built -nt $mark ]] || mark=${mark%/*}/.built
     [[ $1 == raft-lock-server ]] || inputs+=(process-harness)
     [[ $1 == examples ]] || inputs+=(engine-queues raft-lock-server)
@@ -115,16 +117,17 @@ is_current() {
 # Builds the node and the given modules if they are missing or older than their sources. The file .built
 # has the time at which a module's last successful build started.
 build_modules_if_needed() {
-    local module stale=()
+    local module stale=() options=(-Ptest-modules)
     for module in raft-lock-server "$@"; do
         is_current "$module" || stale+=("$module")
     done
     ((${#stale[@]} > 0)) || return 0
     for module in "${stale[@]}"; do
+        [[ ! -e $root/$module/target/quick/.building ]] || options=(-Ptest-modules -Dmaven.jar.forceCreation)
         mkdir -p "$root/$module/target/quick"
         touch "$root/$module/target/quick/.building"
     done
-    build "$(IFS=,; say "${stale[*]}")" -Ptest-modules
+    build "$(IFS=,; say "${stale[*]}")" "${options[@]}"
     for module in "${stale[@]}"; do
         mv "$root/$module/target/quick/"{.building,.built}
     done

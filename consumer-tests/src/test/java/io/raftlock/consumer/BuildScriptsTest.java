@@ -65,6 +65,17 @@ class BuildScriptsTest {
     }
 
     @Test
+    void theJarOfAnInterruptedBuildIsBuiltAgain() {
+        run("built target/quick 2019-01-01");
+        run("maven_does 'touch raft-lock-server/target/quick/*.jar; exit 130'");
+        run("! chosen build_if_needed");
+
+        run("maven_does 'echo $* >>calls'; chosen build_if_needed; chosen build_if_needed");
+
+        assertThat(run("cat calls")).hasLineCount(1).contains("-Dmaven.jar.forceCreation");
+    }
+
+    @Test
     void aFailedTestFailsTheRunAlthoughMavenContinuesAndTheSlowestClassesAreListed() {
         String output =
                 run(
