@@ -9,7 +9,9 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.raftlock.protocol.MemberState;
 import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.protocol.Response.MemberView;
+import io.raftlock.server.lock.Command;
 import io.raftlock.server.log.Leadership;
+import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.metrics.GroupMetrics;
 import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.engine.NodeInternals;
@@ -23,8 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,6 +44,9 @@ final class GroupLeadership {
     private static final String NOT_STARTED = "UNINITIALIZED";
     private static final String LEADER = "LEADER";
     private static final String CANDIDATE = "CANDIDATE";
+    private static final String NO_MAJORITY =
+            "a new leader would have no healthy majority, and clients could lose their locks:"
+                    + " first repair the voters that \"raft-lock status\" reports as unreachable, stalled or far behind";
 
     private final String nodeId;
 
@@ -203,6 +210,34 @@ final class GroupLeadership {
     }
 
     /** See {@link RaftGroup#transferLeadership(String, Consumer)}. */
+    void transferIfSafe(String memberId, ClusterHealth health, Consumer<Optional<String>> onDone) {
+        CompletableFuture<Boolean> mayTransfer = new CompletableFuture<>();
+        if (memberId.equals(nodeId)) {
+            mayTransfer.complete(true);
+        } else if (health.progress().behind().isEmpty() || health.hasHealthyMajority()) {
+            // Reports show a stall only after seconds, and none in an idle cluster. An entry does.
+            proposer.propose(
+                    proposer.leaderTerm(),
+                    new Command.Stamp(),
+                    verdict -> mayTransfer.complete(true));
+        } else {
+            mayTransfer.complete(false);
+        }
+        mayTransfer
+                .completeOnTimeout(
+                        false, LeadershipTransfer.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(
+                        isAllowed -> {
+                            // A node that has given way in the meantime says so instead.
+                            if (isAllowed || !isLeading()) {
+                                requestTransfer(memberId, onDone);
+                            } else {
+                                onDone.accept(Optional.of(NO_MAJORITY));
+                            }
+                        });
+    }
+
+    /** Like {@link #transferIfSafe}, without checking for a majority. */
     void requestTransfer(String memberId, Consumer<Optional<String>> onDone) {
         if (!isTransferRequested.compareAndSet(false, true)) {
             onDone.accept(

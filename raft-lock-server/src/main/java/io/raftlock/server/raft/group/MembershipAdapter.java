@@ -61,6 +61,11 @@ record MembershipAdapter(
     }
 
     @Override
+    public List<String> stalledVoters() {
+        return progress.current().behind();
+    }
+
+    @Override
     public List<String> steadyVoters() {
         return progress.steadyVoters();
     }

@@ -420,18 +420,7 @@ public final class RaftGroup implements ReplicatedLog {
      * @param done called once, on any thread, with the reason for a failure, or empty on success
      */
     public void transferLeadership(String memberId, Consumer<Optional<String>> done) {
-        Response.Progress current = progress();
-        if (current.behind().isEmpty()
-                || memberId.equals(settings.nodeId())
-                || new ClusterHealth(view().members(), current).hasHealthyMajority()) {
-            leadership.requestTransfer(memberId, done);
-        } else {
-            done.accept(
-                    Optional.of(
-                            ("a new leader would have no healthy majority, and clients could lose their locks:"
-                                            + " first repair the voters that are down, stalled or far behind (%s)")
-                                    .formatted(String.join(", ", current.behind()))));
-        }
+        leadership.transferIfSafe(memberId, new ClusterHealth(view().members(), progress()), done);
     }
 
     // -- members

@@ -42,7 +42,7 @@ sealed interface ChangePlan {
     /**
      * Plans a change.
      *
-     * @param aliveIds the ids of the leader and of the voters that respond to it
+     * @param aliveIds the ids of the leader and of the voters that respond to it and keep up
      */
     static ChangePlan of(Membership current, MembershipChange change, Set<String> aliveIds) {
         if (change instanceof MembershipChange.Remove remove) {
@@ -282,7 +282,8 @@ sealed interface ChangePlan {
                 : new Refusal(refusalReason);
     }
 
-    private static @Nullable String reasonToRefuseRemoval(
+    /** Returns why the other voters could not do without this one, or null if they could. */
+    static @Nullable String reasonToRefuseRemoval(
             Membership current, String id, Set<String> aliveIds) {
         if (current.voter(id).isEmpty()) {
             return unknownMemberMessage(current, id);
@@ -303,8 +304,8 @@ sealed interface ChangePlan {
                                 id,
                                 String.join(" and ", deadVoters),
                                 deadVoters.size() == 1
-                                        ? "does not answer: start it"
-                                        : "do not answer: start them");
+                                        ? "does not answer or is far behind: start or repair it"
+                                        : "do not answer or are far behind: start or repair them");
     }
 
     private static String unknownMemberMessage(Membership current, String id) {

@@ -212,7 +212,10 @@ public final class MemberRegistry implements Introductions {
     void learnMembersOf(Introduction peer) {
         Enrollment peerEnrollment = peer.enrollment();
         if (peerEnrollment.isMember() && !belongsToAnotherCluster(peer)) {
-            learnMembers(peerEnrollment.version(), peerEnrollment.members());
+            // Most introductions bring no news, and must not wait for a save on a stalled disk.
+            if (peerEnrollment.version() > enrollment.version()) {
+                learnMembers(peerEnrollment.version(), peerEnrollment.members());
+            }
             if (peerEnrollment.origin().epoch() > enrollment.origin().epoch()
                     && peerEnrollment.cluster().equals(enrollment.cluster())) {
                 raiseEpoch(peerEnrollment.origin().epoch());
@@ -253,7 +256,7 @@ public final class MemberRegistry implements Introductions {
         try {
             Introduction peer = introduction.isEmpty() ? null : Introduction.parse(introduction);
             String refusal = reasonToRefuse(peer);
-            if (refusal == null && peer != null) {
+            if (refusal == null && peer != null && enrollment.version() == 0) {
                 learnDisk(peer);
             }
             return refusal;

@@ -76,6 +76,9 @@ public final class MembershipChanger implements AutoCloseable {
         /** Returns the ids of the other voters that are not catching up. */
         List<String> steadyVoters();
 
+        /** Returns the ids of the voters that answer, but are stalled or far behind. */
+        List<String> stalledVoters();
+
         /** Returns the members as this node sees them. */
         List<Response.MemberView> members();
     }
@@ -100,7 +103,7 @@ public final class MembershipChanger implements AutoCloseable {
      */
     private @Nullable Membership confirmedMembership;
 
-    /** The last logged reason for waiting on each new member, by id. */
+    /** The last logged reason for waiting on each member, by id. */
     private final Map<String, String> lastWaitReasons = new HashMap<>();
 
     public MembershipChanger(GroupSettings settings, MemberRegistry registry, Group group) {
@@ -218,7 +221,9 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     private ChangePlan plan(Membership current, MembershipChange change) {
-        ChangePlan plan = ChangePlan.of(current, change, aliveVoterIds(current));
+        // A stalled voter is no help to a majority, but still counts as running if it is replaced.
+        String replacedId = change instanceof MembershipChange.Replace replace ? replace.id() : "";
+        ChangePlan plan = ChangePlan.of(current, change, workingVoterIds(current, replacedId));
         if (plan instanceof ChangePlan.Next && change instanceof MembershipChange.Update update) {
             return ClientAddressGuard.reasonToRefuseUpdate(group.members(), update.member())
                     .<ChangePlan>map(ChangePlan.Refusal::new)
@@ -260,12 +265,15 @@ public final class MembershipChanger implements AutoCloseable {
         return new Response.Refused(ErrorCode.CHANGE_REFUSED, reason);
     }
 
-    private Set<String> aliveVoterIds(Membership current) {
+    /** Returns the voters that answer and, except for {@code exemptId}, are not stalled. */
+    private Set<String> workingVoterIds(Membership current, String exemptId) {
+        List<String> stalled = group.stalledVoters();
         try {
             List<PeerId> alivePeers = group.node().listAlivePeers();
             return current.voters().stream()
                     .filter(voter -> alivePeers.contains(Peers.of(voter)))
                     .map(MemberRecord::id)
+                    .filter(id -> id.equals(exemptId) || !stalled.contains(id))
                     .collect(Collectors.toSet());
         } catch (IllegalStateException notLeader) {
             return Set.of();
@@ -439,7 +447,22 @@ public final class MembershipChanger implements AutoCloseable {
 
     private void remove(long term, Membership current, MembershipStep.Remove step) {
         MemberRecord member = current.voter(step.id()).orElseThrow();
-        if (Peers.of(member).equals(group.node().getNodeId().getPeerId())) {
+        // Voters may have failed since the change was accepted. A cancelled addition is listed as a
+        // voter, but counts only if the engine has made it one.
+        List<PeerId> peers = voters();
+        Membership voting =
+                Membership.of(
+                        current.voters().stream()
+                                .filter(
+                                        voter ->
+                                                voter.equals(member)
+                                                        || peers.contains(Peers.of(voter)))
+                                .toList());
+        String obstacle =
+                ChangePlan.reasonToRefuseRemoval(voting, step.id(), workingVoterIds(current, ""));
+        if (obstacle != null) {
+            logWait(member, obstacle);
+        } else if (Peers.of(member).equals(group.node().getNodeId().getPeerId())) {
             // The next leader removes this node. A new voter has the whole log, but until it has
             // applied it, it would slow the handover and send clients to the wrong leader.
             if (ownRemovalTerm != term) {

@@ -8,11 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.protocol.MembershipChange;
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.Patience;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.Membership;
+import io.raftlock.server.lock.MembershipStep;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.raft.NodeStartException;
@@ -49,8 +52,13 @@ class HalfWorkingFaultsTest {
 
     @BeforeEach
     void start() throws Exception {
-        group = new TestGroup(root, 3, new Tuning(1_000, 200, 0, 0, 8, 16_384));
-        for (String id : List.of("n1", "n2", "n3")) {
+        start(root, 3);
+    }
+
+    private void start(Path folder, int size) throws Exception {
+        group = new TestGroup(folder, size, new Tuning(1_000, 200, 0, 0, 8, 16_384));
+        for (int node = 1; node <= size; node++) {
+            String id = "n" + node;
             group.observers.put(
                     id,
                     List.of(
@@ -106,13 +114,40 @@ class HalfWorkingFaultsTest {
         assertThat(group.leaderId()).isEqualTo("n3");
     }
 
-    @Test
-    void aLeaderThatIsBeingRemovedLetsAVoterCatchUpFirst() {
+    private RaftGroup leadBesideAStalledVoter() {
         group.makeLeader("n1");
         RaftGroup leader = group.nodes.get("n1");
         group.perform(new Command.RaiseFormat(Formats.NEWEST));
         await(() -> leader.read(LockStateMachine::membership).isKnown(), "the members are known");
         stall("n2");
+        return leader;
+    }
+
+    @Test
+    void noVoterIsRemovedWhileTheRestWouldNeedAStalledOne() {
+        RaftGroup leader = leadBesideAStalledVoter();
+        CompletableFuture<Response> response = new CompletableFuture<>();
+        leader.changeMembership(new MembershipChange.Remove("n3"), response::complete);
+        assertThat(response.join()).asString().contains("no majority", "n2", "far behind");
+
+        // A removal that was accepted before the stall waits.
+        Membership members = leader.read(LockStateMachine::membership);
+        group.perform(
+                new Command.SetMembership(
+                        members.withSteps(List.of(new MembershipStep.Remove("n3")))));
+        long index = leader.progress().appliedIndex();
+        await(() -> leader.progress().appliedIndex() > index + 8, "it has waited");
+        assertThat(leader.read(LockStateMachine::membership).voters()).hasSize(3);
+
+        stuck.clear();
+        await(() -> leader.read(LockStateMachine::membership).voters().size() == 2, "n3 has left");
+    }
+
+    @Test
+    void aLeaderThatIsBeingRemovedLetsAVoterCatchUpFirst(@TempDir Path other) throws Exception {
+        group.close();
+        start(other, 4);
+        RaftGroup leader = leadBesideAStalledVoter();
         long term = leader.leadership().term();
         long index = leader.progress().appliedIndex();
 
@@ -134,10 +169,22 @@ class HalfWorkingFaultsTest {
         leader.propose(new Command.Stamp(), verdict -> {});
         await(() -> leader.progress().behind().size() == 2, "both are behind");
 
+        assertTransferIsRefused(leader);
+    }
+
+    @Test
+    void soIsOneBeforeAnyReportShowsTheStall() {
+        RaftGroup leader = group.leader();
+        stuck.addAll(group.nodes.keySet());
+
+        assertTransferIsRefused(leader);
+    }
+
+    private static void assertTransferIsRefused(RaftGroup leader) {
         CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
         leader.transferLeadership("", refusal::complete);
 
-        assertThat(refusal.join().orElseThrow()).contains("no healthy majority", "(n1, n2)");
+        assertThat(refusal.join().orElseThrow()).contains("no healthy majority", "status");
         assertThat(leader.isLeading()).isTrue();
     }
 
