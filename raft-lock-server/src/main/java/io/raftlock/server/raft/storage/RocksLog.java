@@ -40,6 +40,12 @@ final class RocksLog implements AutoCloseable {
     private static final byte[] CONFIGURATIONS = bytes("Configuration");
     private static final byte[] FIRST_INDEX = bytes("meta/firstLogIndex");
 
+    /**
+     * How many range deletions fill a memtable. Nested ranges, as earlier versions wrote them, cost
+     * memory quadratic in this number when the write-ahead log is replayed.
+     */
+    private static final int MAX_RANGE_DELETIONS = 256;
+
     private final ReadWriteLock closeLock = new ReentrantReadWriteLock();
     private final DBOptions options;
     private final ColumnFamilyOptions familyOptions;
@@ -53,6 +59,12 @@ final class RocksLog implements AutoCloseable {
     private final ColumnFamilyHandle entries;
     private boolean isClosed;
     private volatile long firstIndex;
+
+    /**
+     * Where the next deletion of a prefix starts, so that the deleted ranges do not nest. The first
+     * one starts at 0, to include any entries that an earlier version left behind.
+     */
+    private long deletedBeforeIndex;
 
     private RocksLog(DBOptions options, ColumnFamilyOptions familyOptions, Path directory)
             throws RocksDBException {
@@ -82,6 +94,7 @@ final class RocksLog implements AutoCloseable {
         ColumnFamilyOptions familyOptions =
                 StorageOptionsFactory.getRocksDBColumnFamilyOptions(null, optionsKey)
                         .useFixedLengthPrefixExtractor(Long.BYTES)
+                        .setMemtableMaxRangeDeletions(MAX_RANGE_DELETIONS)
                         .setTableFormatConfig(
                                 StorageOptionsFactory.getRocksDBTableFormatConfig(
                                         null, optionsKey));
@@ -216,10 +229,12 @@ final class RocksLog implements AutoCloseable {
             throws RocksDBException {
         try (Batch batch = batch()) {
             batch.writes.put(configurations, FIRST_INDEX, key(index));
-            batch.delete(0, deleteBeforeIndex);
+            batch.delete(
+                    Math.min(deletedBeforeIndex, index), Math.max(firstIndex, deleteBeforeIndex));
             write(batch);
         }
         firstIndex = index;
+        deletedBeforeIndex = index;
     }
 
     /** Deletes the entries after the given index. */
