@@ -30,11 +30,9 @@ public record HistoryGap(
         DELETED_LONG(3),
         /** Records of holds that lasted up to a second were deleted. */
         DELETED_SHORT(4),
-        /** Records of busy locks (more than ten holds a minute) were deleted. */
+        /** Records of busy locks or families of locks were deleted. */
         DELETED_BUSY(5),
-        /**
-         * Records of lost holds were deleted for locks that were lost more than ten times a minute.
-         */
+        /** Records of lost holds were deleted for locks or families that were lost often. */
         DELETED_OFTEN_LOST(8),
         /**
          * Holds that lasted up to a second were only counted, because there were too many to

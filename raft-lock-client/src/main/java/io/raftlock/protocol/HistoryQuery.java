@@ -36,11 +36,13 @@ public record HistoryQuery(
      * satisfies any time criterion.
      */
     public boolean matches(HoldRecord hold) {
+        // If the wall clock was set back during the hold, it ended "before" it began.
+        long endedMillis = hold.endedMillis() == 0 ? Long.MAX_VALUE : hold.endedMillis();
         return matchesName(hold.name().value())
                 && matchesTokens(hold.token(), hold.lastToken())
                 && (!isLostOnly || hold.outcome().isLoss())
-                && (hold.endedMillis() == 0 || hold.endedMillis() >= sinceMillis)
-                && (untilMillis == 0 || hold.beganMillis() <= untilMillis)
+                && Math.max(hold.beganMillis(), endedMillis) >= sinceMillis
+                && (untilMillis == 0 || Math.min(hold.beganMillis(), endedMillis) <= untilMillis)
                 && (client.isEmpty()
                         || client.equals(hold.client().name())
                         || client.equals(hold.client().host())

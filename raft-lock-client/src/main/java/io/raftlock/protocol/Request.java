@@ -575,6 +575,21 @@ public sealed interface Request {
             implements Inspection {}
 
     /**
+     * Like {@link ListBusiest}, for families of names. Since version 5. Internal, not public API.
+     */
+    record ListBusiestFamilies(ListBusiest selection) implements Inspection {
+        @Override
+        public String secret() {
+            return selection.secret();
+        }
+    }
+
+    /**
+     * Asks a node whether its certificates are expiring. Since version 5. Internal, not public API.
+     */
+    record DescribeCertificates() implements Request {}
+
+    /**
      * Lists the locks that a session holds or waits for, as many as fit into a {@link
      * Response.Waits}. Each entry has one hold or one wait of that session. Since version 3.
      */
@@ -742,7 +757,9 @@ public sealed interface Request {
         READ_VERSIONS(53, 4, ReadVersions.class),
         DESCRIBE_REDIS_PORT(54, 4, DescribeRedisPort.class),
         GIVE_UP_SESSION(55, 4, GiveUpSession.class),
-        AUTHENTICATE(56, 5, Authenticate.class);
+        AUTHENTICATE(56, 5, Authenticate.class),
+        LIST_BUSIEST_FAMILIES(57, 5, ListBusiestFamilies.class),
+        DESCRIBE_CERTIFICATES(58, 5, DescribeCertificates.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

@@ -446,6 +446,13 @@ public sealed interface Response {
         }
     }
 
+    /** A node's warnings about expiring certificates. Since version 5. Internal, not public API. */
+    record Certificates(List<String> warnings) implements Response {
+        public Certificates {
+            warnings = List.copyOf(warnings);
+        }
+    }
+
     /** The busiest locks of the last few minutes. Since version 4. Internal, not public API. */
     record Busiest(String nodeId, long windowMillis, List<LockActivity> locks) implements Response {
         public Busiest {
@@ -521,7 +528,8 @@ public sealed interface Response {
         BUSIEST(40, Busiest.class),
         VERSIONS(41, Versions.class),
         REDIS_PORT(42, RedisPort.class),
-        CLUSTER_IDENTITY(43, ClusterIdentity.class);
+        CLUSTER_IDENTITY(43, ClusterIdentity.class),
+        CERTIFICATES(44, Certificates.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

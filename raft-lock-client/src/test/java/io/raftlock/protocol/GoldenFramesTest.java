@@ -382,6 +382,12 @@ class GoldenFramesTest {
         request("request.read_versions", new Request.ReadVersions(session, List.of(NAME)));
         response("response.versions", new Response.Versions(List.of(version)));
         request("request.describe_redis_port", new Request.DescribeRedisPort());
+        request(
+                "request.list_busiest_families",
+                new Request.ListBusiestFamilies(
+                        new Request.ListBusiest("s", "o", LockActivity.Measure.WAITING, 10)));
+        request("request.describe_certificates", new Request.DescribeCertificates());
+        response("response.certificates", new Response.Certificates(List.of("w")));
         request("request.authenticate", new Request.Authenticate(new Login("u", "s")));
         response(
                 "response.cluster_identity",

@@ -51,14 +51,15 @@ final class HistoryCommand extends LeaderCommand {
             names = "--since",
             paramLabel = "TIME",
             description =
-                    "Only holds that lasted until this time or later: 2h (ago), 03:12,"
+                    "Only holds that lasted until this time or later: 1h30m (ago), 03:12, yesterday,"
                             + " \"2026-12-30 03:12\" or 2026-12-30T03:12:00Z. Without a zone, local time.")
     private @Nullable String since;
 
     @Option(
             names = "--until",
             paramLabel = "TIME",
-            description = "Only holds that had begun by this time.")
+            description =
+                    "Only holds that had begun by this time, or by the end of this day or minute.")
     private @Nullable String until;
 
     @Option(
@@ -103,8 +104,8 @@ final class HistoryCommand extends LeaderCommand {
                 limit >= 1 && limit <= MAX_LIMIT,
                 "--limit: found %d, expected 1 to %d".formatted(limit, MAX_LIMIT));
         require(token == null || token > 0, "--token: found " + token + ", expected at least 1");
-        long sinceMillis = since == null ? 0 : timeText.parse("--since", since);
-        long untilMillis = until == null ? 0 : timeText.parse("--until", until);
+        long sinceMillis = since == null ? 0 : parse(timeText, "--since", since).firstMillis();
+        long untilMillis = until == null ? 0 : parse(timeText, "--until", until).lastMillis();
         require(
                 untilMillis == 0 || untilMillis >= sinceMillis,
                 "--until (%s) is before --since (%s): swap them, or give dates"
@@ -120,6 +121,13 @@ final class HistoryCommand extends LeaderCommand {
                 requireMaxBytes("--client", client, ProtocolLimits.MAX_METADATA_BYTES),
                 token == null ? 0 : token,
                 isLostOnly);
+    }
+
+    private TimeText.Span parse(TimeText timeText, String option, String text) {
+        TimeText.Span span = timeText.parse(option, text);
+        span.warning()
+                .ifPresent(warning -> output.err().printf("raft-lock: %s: %s%n", option, warning));
+        return span;
     }
 
     private static void require(boolean condition, String message) {

@@ -25,6 +25,13 @@ record HistoryText(HistoryQuery query, TimeText times) {
             lines.addAll(table(history));
         }
         lines.add("");
+        if (query.sinceMillis() != 0 || query.untilMillis() != 0) {
+            lines.add(
+                    "Searched from %s to %s."
+                            .formatted(
+                                    bound(query.sinceMillis(), "the start"),
+                                    bound(query.untilMillis(), "now")));
+        }
         lines.add(
                 "Times are in %s.%s"
                         .formatted(
@@ -40,6 +47,10 @@ record HistoryText(HistoryQuery query, TimeText times) {
         }
         history.gaps().forEach(gap -> lines.add(HistoryJson.explain(gap, times::format)));
         return lines;
+    }
+
+    private String bound(long epochMillis, String ifNone) {
+        return epochMillis == 0 ? ifNone : times.formatWithOffset(epochMillis);
     }
 
     private List<String> table(Response.History history) {

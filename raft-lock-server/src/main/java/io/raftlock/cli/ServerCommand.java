@@ -10,6 +10,8 @@ import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.logging.LogQueue;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.tls.CertificateStatus;
+import io.raftlock.server.tls.NodeTls;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -112,6 +114,10 @@ final class ServerCommand implements Callable<Integer> {
             throw loader.withSource(invalid);
         }
         nodeConfig.server().warnings().forEach(report);
+        nodeConfig.server().tls().stream()
+                .flatMap(tls -> NodeTls.expiryWarnings(tls).stream())
+                .map(CertificateStatus::withRemedy)
+                .forEach(report);
         commandLine
                 .getOut()
                 .printf("the configuration of node %s is valid%n", nodeConfig.server().nodeId());

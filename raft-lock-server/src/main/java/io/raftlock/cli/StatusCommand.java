@@ -1,7 +1,10 @@
 package io.raftlock.cli;
 
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.DurationText;
+import io.raftlock.server.tls.CertificateStatus;
 
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +66,8 @@ final class StatusCommand implements Callable<Integer> {
             Map<String, String> securityWarnings = probe.securityWarnings(report);
             output.print(StatusJson.render(report, securityWarnings), StatusText.render(report));
             securityWarnings.forEach(this::warn);
+            probe.askEach(report, new Request.DescribeCertificates(), Response.Certificates.class)
+                    .forEach(this::warnOfExpiry);
             return exitCode(report);
         }
     }
@@ -83,6 +88,12 @@ final class StatusCommand implements Callable<Integer> {
     /** Warns on standard error, because scripts parse standard output. */
     private void warn(String node, String warning) {
         output.err().printf("insecure: %s %s: see docs/security.md%n", node, warning);
+    }
+
+    private void warnOfExpiry(String node, Response.Certificates certificates) {
+        for (String warning : certificates.warnings()) {
+            output.err().printf("tls: %s: %s%n", node, CertificateStatus.withRemedy(warning));
+        }
     }
 
     private StatusReport pollForLeader(StatusProbe probe, List<Endpoint> endpoints)

@@ -54,19 +54,27 @@ final class StatusProbe implements AutoCloseable {
 
     /** Returns the warnings of nodes that are open to untrusted access, by node id. */
     Map<String, String> securityWarnings(StatusReport report) {
-        Map<String, String> securityWarnings = new LinkedHashMap<>();
+        Map<String, String> warnings = new LinkedHashMap<>();
+        askEach(report, new Request.DescribeExposure(), Response.Exposure.class)
+                .forEach((node, exposure) -> warnings.put(node, exposure.text()));
+        warnings.values().removeIf(String::isEmpty);
+        return warnings;
+    }
+
+    /**
+     * Sends a best-effort request to each node that is up, and returns the responses by node id.
+     */
+    <T extends Response> Map<String, T> askEach(
+            StatusReport report, Request request, Class<T> expected) {
+        Map<String, T> responses = new LinkedHashMap<>();
         for (NodeAnswer node : report.answers()) {
             if (node instanceof NodeAnswer.Up) {
-                askOptional(
-                                node.endpoint(),
-                                new Request.DescribeExposure(),
-                                Response.Exposure.class)
+                askOptional(node.endpoint(), request, expected)
                         .join()
-                        .filter(exposure -> !exposure.text().isEmpty())
-                        .ifPresent(exposure -> securityWarnings.put(node.name(), exposure.text()));
+                        .ifPresent(response -> responses.put(node.name(), response));
             }
         }
-        return securityWarnings;
+        return responses;
     }
 
     NodeCalls calls() {

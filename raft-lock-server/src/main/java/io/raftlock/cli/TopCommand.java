@@ -17,7 +17,11 @@ import java.util.List;
 @Command(
         name = "top",
         description = "Shows the busiest locks of the last five minutes.",
-        footer = {"  raft-lock top", "  raft-lock top --by waiting --prefix orders/"},
+        footer = {
+            "  raft-lock top",
+            "  raft-lock top --families",
+            "  raft-lock top --by waiting --prefix orders/"
+        },
         mixinStandardHelpOptions = true)
 final class TopCommand extends LeaderCommand {
     private static final int MAX_LIMIT = 100;
@@ -42,6 +46,11 @@ final class TopCommand extends LeaderCommand {
             description = "Only locks whose names start with this prefix.")
     private String prefix = "";
 
+    @Option(
+            names = "--families",
+            description = "Add up similar names, such as orders/1 and orders/2.")
+    private boolean ranksFamilies;
+
     @Option(names = "--limit", paramLabel = "N", description = "Show N locks. Default: 10.")
     private int limit = 10;
 
@@ -53,10 +62,11 @@ final class TopCommand extends LeaderCommand {
                     "--limit: found %d, expected 1 to %d".formatted(limit, MAX_LIMIT));
         }
         String checkedPrefix = requireMaxBytes("--prefix", prefix, ProtocolLimits.MAX_NAME_BYTES);
+        Request.ListBusiest selection =
+                new Request.ListBusiest(cluster.adminSecretIfAny(), checkedPrefix, measure, limit);
         Response.Busiest busiest =
                 leader.ask(
-                        new Request.ListBusiest(
-                                cluster.adminSecretIfAny(), checkedPrefix, measure, limit),
+                        ranksFamilies ? new Request.ListBusiestFamilies(selection) : selection,
                         Response.Busiest.class);
         output.print(HistoryJson.busiest(busiest), lines(busiest));
         return ExitCode.OK;
@@ -70,7 +80,8 @@ final class TopCommand extends LeaderCommand {
                                     measure.word(),
                                     Duration.ofMillis(busiest.windowMillis()).toMinutes()));
         }
-        List<String> header = List.of("LOCK", "GRANTS", "FAILED TRIES", "WAITING");
+        List<String> header =
+                List.of(ranksFamilies ? "FAMILY" : "LOCK", "GRANTS", "FAILED TRIES", "WAITING");
         TextTable table = new TextTable(header, header.subList(1, header.size()));
         for (LockActivity lock : busiest.locks()) {
             table.add(

@@ -79,9 +79,9 @@ public final class HistoryJson {
             case DELETED_LOST -> "Lost holds" + deletedSuffix;
             case DELETED_LONG -> "Holds of more than a second" + deletedSuffix;
             case DELETED_SHORT -> "Holds of up to a second" + deletedSuffix;
-            case DELETED_BUSY -> "Holds of busy locks (more than ten a minute)" + deletedSuffix;
+            case DELETED_BUSY -> "Some holds of busy locks and families of locks" + deletedSuffix;
             case DELETED_OFTEN_LOST ->
-                    "Lost holds of frequently lost locks (more than ten a minute)" + deletedSuffix;
+                    "Some losses of frequently lost locks and families of locks" + deletedSuffix;
             case COUNTED ->
                     String.format(
                             Locale.ROOT,

@@ -18,10 +18,13 @@ import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.net.NodeFacts;
 import io.raftlock.server.raft.membership.Lineage;
+import io.raftlock.server.tls.NodeTls;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
@@ -43,6 +46,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     private final ServerConfig config;
     private final ReplicatedLog log;
     private final Supplier<Optional<Lineage>> lineage;
+    private final @Nullable NodeTls tls;
     private final long startedEpochMillis = System.currentTimeMillis();
 
     /** Owned by the {@link #statusExecutor} thread. */
@@ -56,7 +60,12 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
      */
     private final ThreadPoolExecutor membersExecutor = newSingleThreadExecutor("members");
 
-    NodeDescription(NodeConfig nodeConfig, ReplicatedLog log, Supplier<Optional<Lineage>> lineage) {
+    NodeDescription(
+            NodeConfig nodeConfig,
+            ReplicatedLog log,
+            Supplier<Optional<Lineage>> lineage,
+            @Nullable NodeTls tls) {
+        this.tls = tls;
         this.lineage = lineage;
         this.nodeConfig = nodeConfig;
         this.config = nodeConfig.server();
@@ -111,6 +120,11 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
                 format,
                 Formats.NEWEST,
                 isFormatHeldBack && format < Formats.NEWEST);
+    }
+
+    @Override
+    public List<String> certificateWarnings() {
+        return tls == null ? List.of() : tls.status().expiryWarnings(Instant.now());
     }
 
     @Override

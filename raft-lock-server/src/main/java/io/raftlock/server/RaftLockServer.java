@@ -91,7 +91,7 @@ public final class RaftLockServer implements AutoCloseable {
         backups =
                 new Backups(
                         config.cluster(), group, config.dataDir(), config.limits().lowDiskBytes());
-        description = new NodeDescription(nodeConfig, group, group::lineage);
+        description = new NodeDescription(nodeConfig, group, group::lineage, tls);
         metrics =
                 new ServerMetrics(
                         group,

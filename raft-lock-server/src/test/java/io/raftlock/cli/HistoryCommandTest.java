@@ -20,10 +20,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 
 /** The commands history and top, against a real node. */
 class HistoryCommandTest {
+    private static final TimeText BERLIN =
+            new TimeText(ZonedDateTime.parse("2026-12-30T09:00+01:00[Europe/Berlin]"));
+
     @TempDir private static Path folder;
 
     private static LocalCluster cluster;
@@ -107,6 +112,8 @@ class HistoryCommandTest {
 
         assertThat(json("top", "--prefix=busy/", "--json").at("/locks/0/grants").asInt())
                 .isEqualTo(5);
+        assertThat(json("top", "--prefix=busy/", "--families", "--json").findValuesAsText("name"))
+                .containsExactly("busy/*");
     }
 
     @Test
@@ -140,7 +147,11 @@ class HistoryCommandTest {
     @ParameterizedTest
     @CsvSource({
         "history a --prefix=b, found NAME and --prefix",
-        "history --since=yesterday, '--since: found \"yesterday\", expected a time such as 2h'",
+        "history --since=soon, '--since: found \"soon\", expected a time such as 2h'",
+        "history --since=, expected a time",
+        "history --since=UTC, expected a time",
+        "history --since=1h30, expected a time",
+        "history --until=2026-02-30, expected a time",
         "history --since=1h --until=2h, is before --since",
         "history --limit=0, '--limit: found 0'",
         "history --token=0, '--token: found 0'",
@@ -154,6 +165,12 @@ class HistoryCommandTest {
     @ParameterizedTest
     @CsvSource({
         "2h, 2026-12-30T06:00:00Z",
+        "1h30m, 2026-12-30T06:30:00Z",
+        "yesterday, 2026-12-28T23:00:00Z",
+        "yesterday 3:12, 2026-12-29T02:12:00Z",
+        "8:30 UTC, 2026-12-29T08:30:00Z",
+        "2026-12-01 3:12 +0100, 2026-12-01T02:12:00Z",
+        "2026-12-01t03:12:00-05:00, 2026-12-01T08:12:00Z",
         "7d, 2026-12-23T08:00:00Z",
         "3:12, 2026-12-30T02:12:00Z",
         "23:30:15, 2026-12-29T22:30:15Z",
@@ -163,8 +180,38 @@ class HistoryCommandTest {
         "2026-12-01T03:12:00Z, 2026-12-01T03:12:00Z",
     })
     void aTimeWithoutAZoneIsLocalAndInThePast(String text, Instant expected) {
-        TimeText times = new TimeText(ZonedDateTime.parse("2026-12-30T09:00+01:00[Europe/Berlin]"));
+        assertThat(BERLIN.parse("--since", text).firstMillis()).isEqualTo(expected.toEpochMilli());
+    }
 
-        assertThat(times.parse("--since", text)).isEqualTo(expected.toEpochMilli());
+    @ParameterizedTest
+    @CsvSource({
+        "2026-10-25, 2026-10-25T22:59:59.999Z",
+        "3:12, 2026-12-30T02:12:59.999Z",
+        "3:12:00, 2026-12-30T02:12:00Z",
+        "2h, 2026-12-30T06:00:00Z"
+    })
+    void aDayOrAMinuteLastsUntilItsEnd(String text, Instant expected) {
+        assertThat(BERLIN.parse("--until", text).lastMillis()).isEqualTo(expected.toEpochMilli());
+        assertThat(BERLIN.parse("--until", text).warning()).isEmpty();
+    }
+
+    @Test
+    void aRepeatedOrSkippedLocalTimeIsNamed() {
+        TimeText.Span repeated = BERLIN.parse("--since", "2026-10-25 02:10");
+
+        assertThat(BERLIN.formatWithOffset(repeated.firstMillis())).endsWith("02:10:00.000 +02:00");
+        assertThat(BERLIN.formatWithOffset(repeated.lastMillis())).endsWith("02:10:59.999 +01:00");
+        assertThat(repeated.warning().orElseThrow()).contains("twice", "+02:00 or +01:00");
+        assertThat(BERLIN.parse("--since", "2026-03-29 02:10").warning().orElseThrow())
+                .contains("does not exist", "03:10+02:00");
+    }
+
+    @Test
+    void theHoldsOfADayAreFoundAndThePeriodIsShown() {
+        String since = LocalDate.now(ZoneOffset.UTC) + " UTC";
+        cluster.client("report").lock("daily").acquire().release();
+
+        assertThat(program.run("history", "daily", "--since", since, "--until=today UTC")).isZero();
+        assertThat(program.out()).containsSubsequence("report", "Searched from", ":59.999 ");
     }
 }

@@ -2,10 +2,14 @@ package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.Await;
+import io.raftlock.server.Patience;
 import io.raftlock.server.config.AdminSecret;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.raft.storage.DataDirectory;
+import io.raftlock.server.tls.LocalNodes;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 
 class ServerCheckTest {
     private final CapturedProgram program = new CapturedProgram();
@@ -100,5 +105,28 @@ class ServerCheckTest {
         DataDirectory.open(folder.resolve("data"), "raft-lock", "n2").close();
         assertThat(check("")).isEqualTo(2);
         assertThat(program.err()).contains("belongs to node \"n2\"");
+    }
+
+    @Test
+    @Tag("slow")
+    void theCheckAndTheStatusWarnOfAnExpiringCertificateAndSucceed() throws Exception {
+        try (LocalNodes nodes = new LocalNodes(1, "required")) {
+            String config = "--config=" + nodes.config(0);
+            assertThat(program.run("server", "--check", config)).as(program::err).isZero();
+            assertThat(program.run("status", config, "--wait=60s")).as(program::err).isZero();
+            assertThat(program.err()).doesNotContain("expires");
+
+            nodes.renewUntil(Instant.now().plusSeconds(3_600));
+
+            assertThat(program.run("server", "--check", config)).isZero();
+            assertThat(program.err()).contains("the node's certificate expires at", "renew it");
+            Await.until(
+                    "the status warns",
+                    Patience.LONG,
+                    () ->
+                            program.run("status", config) == 0
+                                    && program.err()
+                                            .contains("tls: n1: the node's certificate expires"));
+        }
     }
 }

@@ -50,7 +50,7 @@ final class HistoryEndpoints {
                         "lost",
                         "cursor",
                         "limit"),
-                Endpoint.get("/v1/top", this::top, "by", "prefix", "limit"));
+                Endpoint.get("/v1/top", this::top, "by", "families", "prefix", "limit"));
     }
 
     private CompletableFuture<ObjectNode> history(Call call) {
@@ -113,8 +113,12 @@ final class HistoryEndpoints {
                 untilMillis,
                 fields.text("client", ""),
                 fields.has("token") ? fields.token() : 0,
-                fields.has("lost")
-                        && Boolean.parseBoolean(fields.matching("lost", BOOLEAN, "true or false")));
+                flag(fields, "lost"));
+    }
+
+    private static boolean flag(Fields fields, String field) {
+        return fields.has(field)
+                && Boolean.parseBoolean(fields.matching(field, BOOLEAN, "true or false"));
     }
 
     /** Returns a time field in epoch milliseconds, or 0 if the field is missing. */
@@ -150,12 +154,14 @@ final class HistoryEndpoints {
                         .findFirst()
                         .orElseThrow(
                                 () -> Fields.invalidField("by", "grants, failed-tries or waiting"));
-        Request request =
+        Request.ListBusiest selection =
                 new Request.ListBusiest(
                         call.caller().adminSecret(),
                         fields.text("prefix", ""),
                         sortMeasure,
                         (int) fields.number("limit", 1, MAX_LOCKS, DEFAULT_LOCKS));
+        Request request =
+                flag(fields, "families") ? new Request.ListBusiestFamilies(selection) : selection;
         return gateway.ask(call.caller(), request)
                 .thenApply(busiest -> HistoryJson.busiest((Response.Busiest) busiest));
     }

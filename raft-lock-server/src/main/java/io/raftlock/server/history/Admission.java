@@ -1,46 +1,42 @@
 package io.raftlock.server.history;
 
 import io.raftlock.protocol.HoldRecord;
+import io.raftlock.server.history.Allowance.Verdict;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * Decides whether an ended hold is stored in the history, and in which {@link Space} (a partition
- * of the history store with its own size limit). The rate limits use the cluster clock, so that a
- * node that is catching up makes the same decisions as one that kept up. Owned by the history
- * thread.
+ * of the history store with its own share of the size). The rate limits use the cluster clock, so
+ * that a node that is catching up makes the same decisions as one that kept up. Owned by the
+ * history thread.
  */
 final class Admission {
     /** The longest duration of a hold that counts as short. */
     static final long SHORT_MILLIS = 1_000;
 
-    /** How many holds per minute one lock may add to each of the spaces LOST, LONG and SHORT. */
-    static final int ALLOWANCE_PER_MINUTE = 10;
-
-    /** How many holds per second all locks together may add to {@link Space#SHORT}. */
+    /**
+     * How many holds per second all locks together may add to {@link Space#SHORT}. Busy families
+     * may add as many to {@link Space#BUSY}.
+     */
     static final int SHORT_PER_SECOND = 50;
 
-    /** How many short holds per second all locks together may add to {@link Space#BUSY}. */
+    /** How many further short holds per second all locks together may add to {@link Space#BUSY}. */
     static final int BUSY_SHORT_PER_SECOND = 20;
 
     /** How many seconds of unused rate a {@link TokenBucket} can accumulate. */
     static final int BURST_SECONDS = 10;
 
     private static final int MAX_TRACKED_LOSSES = 32_768;
-    private static final int COUNTER_BITS = 18;
-    private static final long MINUTE_MILLIS = 60_000;
     private static final long FNV_PRIME = 0x100000001b3L;
     private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
 
-    // The number of holds per lock this minute, indexed by a hash of the name. Locks that collide
-    // share an allowance, but the hash changes every minute.
-    private final byte[] lostCounts = new byte[1 << COUNTER_BITS];
-    private final byte[] longCounts = new byte[1 << COUNTER_BITS];
-    private final byte[] shortCounts = new byte[1 << COUNTER_BITS];
+    private final Allowance lostHolds = new Allowance();
+    private final Allowance longHolds = new Allowance();
+    private final Allowance shortHolds = new Allowance();
 
     /**
      * For each lock whose hold was lost, the lowest fencing token that its next hold can have.
@@ -50,33 +46,36 @@ final class Admission {
 
     private final TokenBucket shortBudget = new TokenBucket(SHORT_PER_SECOND);
     private final TokenBucket busyBudget = new TokenBucket(BUSY_SHORT_PER_SECOND);
-    private long minute;
+    private final TokenBucket busyFamilyBudget = new TokenBucket(SHORT_PER_SECOND);
 
     /** Returns the space for the hold, or null if the hold is to be counted but not stored. */
     @Nullable Space admit(HoldRecord hold) {
         long nowMillis = hold.endedMillis();
-        if (nowMillis / MINUTE_MILLIS != minute) {
-            minute = nowMillis / MINUTE_MILLIS;
-            Arrays.fill(lostCounts, (byte) 0);
-            Arrays.fill(longCounts, (byte) 0);
-            Arrays.fill(shortCounts, (byte) 0);
-        }
-        long hash = hash(hold);
-        if (trackLoss(hash, hold)) {
-            return tryUseAllowance(lostCounts, hash) ? Space.LOST : Space.OFTEN_LOST;
+        long lock = hash(hold.name().value());
+        long family = hash(Family.of(hold.name().value()));
+        if (trackLoss(lock, hold)) {
+            return lostHolds.use(lock, family, nowMillis) == Verdict.ALLOWED
+                    ? Space.LOST
+                    : Space.OFTEN_LOST;
         }
         if (nowMillis - hold.beganMillis() > SHORT_MILLIS) {
-            return tryUseAllowance(longCounts, hash) ? Space.LONG : Space.BUSY;
+            return longHolds.use(lock, family, nowMillis) == Verdict.ALLOWED
+                    ? Space.LONG
+                    : Space.BUSY;
         }
-        if (tryUseAllowance(shortCounts, hash) && shortBudget.tryTake(nowMillis)) {
+        Verdict verdict = shortHolds.use(lock, family, nowMillis);
+        if (verdict == Verdict.ALLOWED && shortBudget.tryTake(nowMillis)) {
             return Space.SHORT;
+        }
+        if (verdict == Verdict.BUSY_FAMILY && busyFamilyBudget.tryTake(nowMillis)) {
+            return Space.BUSY;
         }
         return busyBudget.tryTake(nowMillis) ? Space.BUSY : null;
     }
 
     /** Replays a stored hold, to rebuild {@link #nextTokenAfterLoss} when the store is opened. */
     void restore(HoldRecord hold) {
-        boolean unused = trackLoss(hash(hold), hold);
+        boolean unused = trackLoss(hash(hold.name().value()), hold);
     }
 
     /**
@@ -98,22 +97,11 @@ final class Admission {
                 && nextTokenAfterLoss.remove(hash, firstToken);
     }
 
-    private boolean tryUseAllowance(byte[] counts, long hash) {
-        long mixed = (hash ^ (minute * FNV_PRIME)) * GOLDEN_RATIO;
-        int index = (int) (mixed >>> (Long.SIZE - COUNTER_BITS));
-        if (counts[index] >= ALLOWANCE_PER_MINUTE) {
-            return false;
-        }
-        counts[index]++;
-        return true;
-    }
-
     /**
-     * Returns a 64-bit hash of the lock's name. {@link String#hashCode} would collide among
-     * millions of names.
+     * Returns a 64-bit hash of a name. {@link String#hashCode} would collide among millions of
+     * names.
      */
-    private static long hash(HoldRecord hold) {
-        String name = hold.name().value();
+    private static long hash(String name) {
         long hash = GOLDEN_RATIO;
         for (int index = 0; index < name.length(); index++) {
             hash = (hash ^ name.charAt(index)) * FNV_PRIME;

@@ -14,6 +14,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Status;
+import org.rocksdb.TableProperties;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -39,10 +40,16 @@ final class HoldStore implements AutoCloseable {
      */
     private static final int MIN_STORE_TO_BUFFER_RATIO = 64;
 
+    /** Bounds the number of holds, and thus the time of a search, if they compress very well. */
+    private static final double MIN_COMPRESSION_RATIO = 0.2;
+
     private final Options options;
     private final RocksDB db;
     private final WriteOptions unsyncedWrites = new WriteOptions();
     private final WriteBatch batch = new WriteBatch();
+
+    private double compressionRatio = 1;
+    private long bytesUntilMeasurement;
 
     private HoldStore(Options options, RocksDB db) {
         this.options = options;
@@ -153,6 +160,28 @@ final class HoldStore implements AutoCloseable {
         return 2L * key.length + index.length + value.length;
     }
 
+    /** Estimates how much disk space holds of this size take, going by the existing table files. */
+    long compressedBytes(long bytes) throws IOException {
+        if (bytesUntilMeasurement <= 0) {
+            bytesUntilMeasurement = options.writeBufferSize() / 2;
+            long rawBytes = 0;
+            long fileBytes = 0;
+            for (TableProperties table : callRocks(db::getPropertiesOfAllTables).values()) {
+                // RocksDB adds a sequence number to each key.
+                rawBytes +=
+                        table.getRawKeySize()
+                                + table.getRawValueSize()
+                                - Long.BYTES * table.getNumEntries();
+                fileBytes += table.getDataSize() + table.getIndexSize();
+            }
+            compressionRatio =
+                    fileBytes >= rawBytes
+                            ? 1
+                            : Math.max(MIN_COMPRESSION_RATIO, (double) fileBytes / rawBytes);
+        }
+        return (long) (bytes * compressionRatio);
+    }
+
     /** Whether the changes since the last commit fill a write buffer. */
     boolean isBatchFull() {
         return batch.getDataSize() >= options.writeBufferSize();
@@ -163,6 +192,7 @@ final class HoldStore implements AutoCloseable {
         try {
             batch.put(CHECKPOINT_KEY, value);
             db.write(unsyncedWrites, batch);
+            bytesUntilMeasurement -= batch.getDataSize();
         } catch (RocksDBException failure) {
             throw toIoException(failure);
         } finally {

@@ -99,9 +99,11 @@ public final class LockHistory implements AutoCloseable {
 
     // Owned by the history thread.
     private final StoreKeeper storeKeeper;
-    private final BusyLocks busyLocks = new BusyLocks();
+    private final BusyLocks busyLocks = new BusyLocks(name -> name);
+    private final BusyLocks busyFamilies = new BusyLocks(Family::of);
     private long lastSampleNanos = System.nanoTime();
     private long lastExpiryNanos = lastSampleNanos;
+    private long lastRecordedNanos = lastSampleNanos;
 
     public LockHistory(
             Node node, Path directory, long sizeBytes, Duration retention, LongSupplier clock) {
@@ -158,7 +160,8 @@ public final class LockHistory implements AutoCloseable {
     }
 
     /**
-     * Answers a {@link Request.ReadHistory} or {@link Request.ListBusiest} within two seconds.
+     * Answers a {@link Request.ReadHistory} or a request for the busiest locks or families within
+     * two seconds.
      *
      * @param isVisible whether the caller may inspect the lock with a given name
      */
@@ -166,11 +169,14 @@ public final class LockHistory implements AutoCloseable {
         if (request instanceof Request.ReadHistory read) {
             return submit(() -> search(read, isVisible), unavailablePage());
         }
-        Request.ListBusiest listRequest = (Request.ListBusiest) request;
-        Predicate<LockName> filter =
-                name ->
-                        name.value().startsWith(listRequest.prefix())
-                                && isVisible.test(name.value());
+        return request instanceof Request.ListBusiestFamilies families
+                ? rank(busyFamilies, families.selection(), isVisible)
+                : rank(busyLocks, (Request.ListBusiest) request, isVisible);
+    }
+
+    private CompletableFuture<Response> rank(
+            BusyLocks counts, Request.ListBusiest listRequest, Predicate<String> isVisible) {
+        Predicate<String> filter = isVisible.and(name -> name.startsWith(listRequest.prefix()));
         int requestedLimit = listRequest.most();
         int limit = Math.max(1, Math.min(MAX_BUSIEST_LOCKS, requestedLimit));
         return submit(
@@ -178,7 +184,7 @@ public final class LockHistory implements AutoCloseable {
                         new Response.Busiest(
                                 node.id(),
                                 BusyLocks.WINDOW_MILLIS,
-                                busyLocks.top(
+                                counts.top(
                                         filter, listRequest.by(), limit, epochMillis.getAsLong())),
                 BUSY);
     }
@@ -272,16 +278,17 @@ public final class LockHistory implements AutoCloseable {
             if (recorder == null || isDiskLow) {
                 droppedEntries.incrementAndGet();
             } else {
+                lastRecordedNanos = startNanos;
                 recorder.record(entry);
                 hasRecorded = true;
             }
             if (activeAnnouncer != null && entry.term == activeAnnouncer.term()) {
-                busyLocks.count(entry, nowMillis, nowMillis);
+                countActivity(entry, nowMillis, nowMillis);
                 if (entry.beginsOrEndsHolds()) {
                     activeAnnouncer.markHoldsChanged();
                 }
             } else if (recorder != null) {
-                busyLocks.count(entry, recorder.clock().toEpoch(entry.clockMillis), nowMillis);
+                countActivity(entry, recorder.clock().toEpoch(entry.clockMillis), nowMillis);
             }
             // Queries must be served even if entries arrive as fast as they are recorded.
             if (!isClosing && System.nanoTime() - startNanos > CYCLE_NANOS) {
@@ -312,11 +319,16 @@ public final class LockHistory implements AutoCloseable {
         }
     }
 
+    private void countActivity(AppliedEntry entry, long atMillis, long nowMillis) {
+        busyLocks.count(entry, atMillis, nowMillis);
+        busyFamilies.count(entry, atMillis, nowMillis);
+    }
+
     private void countUnloggedFailures() {
         AppliedEntry syntheticEntry = new AppliedEntry();
         if (unloggedFailures.drainTo(syntheticEntry.failedTries) > 0) {
             long nowMillis = epochMillis.getAsLong();
-            busyLocks.count(syntheticEntry, nowMillis, nowMillis);
+            countActivity(syntheticEntry, nowMillis, nowMillis);
         }
     }
 
@@ -338,14 +350,19 @@ public final class LockHistory implements AutoCloseable {
                 node.log().read(state -> state.reports().queueLengths(MAX_SAMPLED_QUEUES));
         long nowMillis = epochMillis.getAsLong();
         queues.forEach(
-                (name, length) -> busyLocks.addWaitingTime(name, length * millis, nowMillis));
+                (name, length) -> {
+                    busyLocks.addWaitingTime(name, length * millis, nowMillis);
+                    busyFamilies.addWaitingTime(name, length * millis, nowMillis);
+                });
     }
 
     private void expireIfDue() throws IOException {
         Recorder recorder = storeKeeper.current();
         if (recorder != null && System.nanoTime() - lastExpiryNanos > EXPIRY_INTERVAL_NANOS) {
             lastExpiryNanos = System.nanoTime();
-            recorder.expire(epochMillis.getAsLong() - retention.toMillis());
+            recorder.expire(
+                    retention.toMillis(),
+                    TimeUnit.NANOSECONDS.toMillis(lastExpiryNanos - lastRecordedNanos));
         }
     }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,9 @@ final class Recorder implements AutoCloseable {
 
     /** Bounds the time that an eviction takes, during which new entries wait in the queue. */
     private static final int MAX_HOLDS_PER_EVICTION = 100_000;
+
+    /** Bounds the time that opening takes, likewise. */
+    private static final int MAX_RESTORED_LOSSES = 100_000;
 
     private final HoldStore store;
     private final Admission admission = new Admission();
@@ -65,10 +69,21 @@ final class Recorder implements AutoCloseable {
                             .mapToLong(Checkpoint.Usage::bytes)
                             .sum());
         }
-        try (HoldStore.Cursor lostHolds =
-                store.scan(Space.LOST, scanStart(Space.LOST), /* isBackward= */ false)) {
-            for (; lostHolds.key() != null; lostHolds.advance()) {
-                admission.restore(lostHolds.hold());
+        restoreLosses();
+    }
+
+    private void restoreLosses() throws IOException {
+        HoldRecord.Id start = scanStart(Space.LOST);
+        try (HoldStore.Cursor holds =
+                store.scan(Space.LOST, HoldRecord.Id.OPEN, /* isBackward= */ true)) {
+            for (int count = 0; count < MAX_RESTORED_LOSSES && holds.key() != null; count++) {
+                start = holds.key().id();
+                holds.advance();
+            }
+        }
+        try (HoldStore.Cursor holds = store.scan(Space.LOST, start, /* isBackward= */ false)) {
+            for (; holds.key() != null; holds.advance()) {
+                admission.restore(holds.hold());
             }
         }
     }
@@ -164,34 +179,48 @@ final class Recorder implements AutoCloseable {
                 Kind.NOT_RECORDED, afterPosition, lastPosition, clockMillis, toMillis, 0);
     }
 
-    /**
-     * Writes the pending changes, and deletes the oldest holds of each full {@link Space} (a
-     * partition of the store with its own size limit).
-     */
+    /** Writes the pending changes, and deletes the oldest holds if the store is full. */
     void commit() throws IOException {
         writeBatch();
-        for (Space space : Space.values()) {
-            if (isFull(space)) {
-                evict(space, endedMillis -> isFull(space));
+        long totalBytes = usedBytes.values().stream().mapToLong(Long::longValue).sum();
+        long diskBytes = store.compressedBytes(totalBytes);
+        if (diskBytes > usableBytes) {
+            trimTo((long) ((double) totalBytes / diskBytes * usableBytes));
+        }
+    }
+
+    /** Gives each space its share, and divides what it does not need among the fuller ones. */
+    private void trimTo(long capacityBytes) throws IOException {
+        Space[] spaces = Space.values();
+        Arrays.sort(spaces, Comparator.comparingLong(space -> usedBy(space) / space.percent));
+        long bytesLeft = capacityBytes;
+        int percentLeft = 100;
+        for (Space space : spaces) {
+            long limitBytes = bytesLeft * space.percent / percentLeft;
+            if (usedBy(space) > limitBytes) {
+                evict(space, endedMillis -> usedBy(space) > limitBytes);
             }
+            bytesLeft -= Math.min(limitBytes, usedBy(space));
+            percentLeft -= space.percent;
         }
     }
 
-    /** Deletes the holds that ended before the given wall-clock time. */
-    void expire(long cutoffEpochMillis) throws IOException {
+    /**
+     * Deletes the holds that are older than the retention. Their age is taken from the cluster
+     * clock, so that a step of the wall clock erases nothing.
+     *
+     * @param idleMillis how much time has passed since the last recorded entry, at least
+     */
+    void expire(long retentionMillis, long idleMillis) throws IOException {
         writeBatch();
+        long cutoffMillis = clockMillis + idleMillis - retentionMillis;
         for (Space space : Space.values()) {
-            evict(
-                    space,
-                    endedMillis -> {
-                        long epochMillis = clock.toEpoch(endedMillis);
-                        return epochMillis != 0 && epochMillis < cutoffEpochMillis;
-                    });
+            evict(space, endedMillis -> endedMillis < cutoffMillis);
         }
     }
 
-    private boolean isFull(Space space) {
-        return usedBytes.getOrDefault(space, 0L) > usableBytes * space.percent / 100;
+    private long usedBy(Space space) {
+        return usedBytes.getOrDefault(space, 0L);
     }
 
     private void evict(Space space, LongPredicate shouldEvict) throws IOException {
@@ -235,7 +264,7 @@ final class Recorder implements AutoCloseable {
             uncommittedChanges = 0;
             List<Checkpoint.Usage> usage =
                     Arrays.stream(Space.values())
-                            .map(s -> new Checkpoint.Usage(s.code, usedBytes.getOrDefault(s, 0L)))
+                            .map(s -> new Checkpoint.Usage(s.code, usedBy(s)))
                             .toList();
             store.commit(
                     new Checkpoint(

@@ -51,6 +51,9 @@ final class Search {
     private final Predicate<String> isVisible;
     private final CurrentHolds currentHolds;
 
+    /** The cluster time before which no matching hold has ended. */
+    private final long sinceClockMillis;
+
     private final Set<HoldRecord> results = new LinkedHashSet<>();
     private int endedHoldCount;
     private int resultBytes;
@@ -82,6 +85,8 @@ final class Search {
         this.isVisible = isVisible;
         this.currentHolds = currentHolds;
         query = request.query();
+        sinceClockMillis =
+                query.sinceMillis() == 0 ? 0 : recorder.clock().firstReaching(query.sinceMillis());
     }
 
     Page run() throws IOException {
@@ -160,11 +165,7 @@ final class Search {
     }
 
     private boolean isTooOld(HoldKey key) {
-        WallClock clock = recorder.clock();
-        return precedesToken(key.id().position())
-                || (query.sinceMillis() != 0
-                        && clock.isExact(key.endedMillis())
-                        && clock.toEpoch(key.endedMillis()) < query.sinceMillis());
+        return precedesToken(key.id().position()) || key.endedMillis() < sinceClockMillis;
     }
 
     /**
@@ -222,7 +223,8 @@ final class Search {
         for (HistoryGap each :
                 recorder.gapsUpTo(currentHolds.position(), currentHolds.clockMillis())) {
             HistoryGap gap = recorder.clock().toEpoch(each);
-            if (!mayHideMatches(gap)) {
+            boolean isTooOld = each.toMillis() != 0 && each.toMillis() < sinceClockMillis;
+            if (isTooOld || !mayHideMatches(gap)) {
                 continue;
             }
             if (gap.kind() != Kind.COUNTED) {
@@ -248,8 +250,7 @@ final class Search {
      * have begun at any earlier time, unless it was a short hold.
      */
     private boolean mayHideMatches(HistoryGap gap) {
-        if (precedesToken(gap.lastPosition())
-                || (gap.toMillis() != 0 && gap.toMillis() < query.sinceMillis())) {
+        if (precedesToken(gap.lastPosition())) {
             return false;
         }
         return switch (gap.kind()) {

@@ -3,8 +3,8 @@ package io.raftlock.server.history;
 import io.raftlock.protocol.HistoryGap;
 
 /**
- * A partition of the history store with its own size limit, so that one class of holds cannot evict
- * another.
+ * A partition of the history store with its own share of the size, so that one class of holds
+ * cannot evict another.
  */
 enum Space {
     /** Holds that their owners lost, and the first hold of the same lock after each loss. */
@@ -14,20 +14,22 @@ enum Space {
     /** Holds that lasted at most {@link Admission#SHORT_MILLIS}. */
     SHORT(3, 15, HistoryGap.Kind.DELETED_SHORT),
     /**
-     * Long or short holds beyond a lock's {@linkplain Admission#ALLOWANCE_PER_MINUTE allowance},
-     * and short holds beyond the rate limit of {@link #SHORT}.
+     * Long or short holds beyond their {@link Allowance}, and short holds beyond the rate limit of
+     * {@link #SHORT}.
      */
     BUSY(4, 15, HistoryGap.Kind.DELETED_BUSY),
     /**
-     * Holds that would belong in {@link #LOST}, but exceed their lock's allowance per minute.
-     * Separate from {@link #BUSY}, so that a search for losses is fast.
+     * Holds that would belong in {@link #LOST}, but exceed their {@link Allowance}. Separate from
+     * {@link #BUSY}, so that a search for losses is fast.
      */
     OFTEN_LOST(5, 5, HistoryGap.Kind.DELETED_OFTEN_LOST);
 
     /** The first byte of this space's keys. */
     final byte code;
 
-    /** This space's share of the store's usable size. */
+    /**
+     * This space's share of the store's usable size. Other spaces may use what it does not need.
+     */
     final int percent;
 
     /** The kind of gap recorded when holds are deleted from this space. */

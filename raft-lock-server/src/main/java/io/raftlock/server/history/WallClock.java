@@ -49,7 +49,7 @@ final class WallClock {
     }
 
     /** Returns whether the offset for the given cluster time is known rather than estimated. */
-    boolean isExact(long clockMillis) {
+    private boolean isExact(long clockMillis) {
         Map.Entry<Long, Long> offset = offsets.lowerEntry(clockMillis);
         return offset != null && offset.getValue() != UNKNOWN;
     }
@@ -76,6 +76,25 @@ final class WallClock {
             }
         }
         return 0;
+    }
+
+    /**
+     * Returns a cluster time before which the wall clock never showed the given time or a later
+     * one. It may have been set back since, so later cluster times can have earlier wall-clock
+     * times.
+     */
+    long firstReaching(long epochMillis) {
+        long startMillis = 1;
+        for (long endMillis : offsets.tailMap(startMillis).keySet()) {
+            if (toEpoch(endMillis) >= epochMillis) {
+                break;
+            }
+            startMillis = endMillis + 1;
+        }
+        long startEpochMillis = toEpoch(startMillis);
+        return startEpochMillis == 0
+                ? 0
+                : startMillis + Math.max(0, epochMillis - startEpochMillis);
     }
 
     HoldRecord toEpoch(HoldRecord hold) {

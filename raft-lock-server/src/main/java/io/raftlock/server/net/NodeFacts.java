@@ -7,6 +7,7 @@ import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.KeyLimits;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -63,6 +64,11 @@ public interface NodeFacts {
      */
     default String exposure() {
         return "";
+    }
+
+    /** Returns a warning for each of the node's certificates that has expired, or soon will. */
+    default List<String> certificateWarnings() {
+        return List.of();
     }
 
     default InternalLimits limits() {

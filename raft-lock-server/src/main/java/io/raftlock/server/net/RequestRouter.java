@@ -184,6 +184,8 @@ public final class RequestRouter {
             case DESCRIBE_NODE -> connection.send(callId, facts.info());
             case DESCRIBE_REDIS_PORT ->
                     connection.send(callId, new Response.RedisPort(facts.redisAddress()));
+            case DESCRIBE_CERTIFICATES ->
+                    connection.send(callId, new Response.Certificates(facts.certificateWarnings()));
             case DESCRIBE_EXPOSURE ->
                     connection.send(callId, new Response.Exposure(facts.exposure()));
 
@@ -299,7 +301,8 @@ public final class RequestRouter {
                             listing ->
                                     listing.locksOfSession(
                                             ((Request.ListLocksOfSession) request).session()));
-            case READ_HISTORY, LIST_BUSIEST -> inspections.history(connection, frame);
+            case READ_HISTORY, LIST_BUSIEST, LIST_BUSIEST_FAMILIES ->
+                    inspections.history(connection, frame);
 
             // For administrators.
             case CHANGE_USER -> {

@@ -21,4 +21,9 @@ public record CertificateStatus(Validity node, Validity ca, boolean isRenewalRef
                 .flatMap(Optional::stream)
                 .toList();
     }
+
+    /** Adds what to do to one of the {@link #expiryWarnings}. */
+    public static String withRemedy(String warning) {
+        return warning + ": renew it (docs/security.md)";
+    }
 }

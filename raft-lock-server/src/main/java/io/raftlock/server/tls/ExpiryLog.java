@@ -18,7 +18,7 @@ final class ExpiryLog {
     void check(CertificateStatus status, Instant now) {
         List<String> warnings = status.expiryWarnings(now);
         if (!warnings.equals(lastWarnings) || !now.isBefore(nextRepeatTime)) {
-            warnings.forEach(warning -> LOG.warn("{}: renew it (docs/security.md)", warning));
+            warnings.stream().map(CertificateStatus::withRemedy).forEach(LOG::warn);
             lastWarnings = warnings;
             nextRepeatTime = now.plus(REPEAT_INTERVAL);
         }

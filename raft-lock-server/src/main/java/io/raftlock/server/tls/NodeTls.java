@@ -192,6 +192,13 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
+    /** Returns the warnings about expiry that a node would log. The files must be usable. */
+    public static List<String> expiryWarnings(Tls settings) {
+        Contexts files = read(settings, false);
+        return new CertificateStatus(Validity.of(files.certificate()), files.ca(), false)
+                .expiryWarnings(Instant.now());
+    }
+
     /**
      * Checks that others can verify the node's certificate when they connect to the given host.
      *

@@ -217,6 +217,7 @@ paths:
       summary: List the busiest locks of the last minutes
       parameters:
         - {name: by, in: query, schema: {type: string, enum: [grants, failed-tries, waiting], default: grants}}
+        - {name: families, in: query, description: Rank families of similar names, schema: {type: boolean, default: false}}
         - $ref: "#/components/parameters/prefix"
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 10}}
       responses:

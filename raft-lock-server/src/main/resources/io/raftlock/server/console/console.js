@@ -13,6 +13,7 @@ import { history } from './history.js';
 import { lock, locks } from './locks.js';
 import { allClear, overview, trouble } from './overview.js';
 import { banner, card, empty, lockAddress, pager } from './parts.js';
+import { periodError, periodOf } from './period.js';
 import { moveCursor } from './plot.js';
 import { session } from './session.js';
 import { sessions } from './sessions.js';
@@ -194,10 +195,23 @@ byId('account').addEventListener('click', async () => {
     openPage();
 });
 
+function filterBy(changes) {
+    location.hash = `#/${route.name}${query({ ...route.parameters, ...changes, cursor: null })}`;
+}
+
+byId('view').addEventListener('input', ({ target: { form } }) => {
+    form.elements.until.setCustomValidity(periodError(periodOf(form)));
+});
+
+byId('view').addEventListener('submit', (event) => {
+    event.preventDefault();
+    filterBy(periodOf(event.target));
+});
+
 byId('search').addEventListener('submit', (event) => {
     event.preventDefault();
     const prefix = byId('prefix').value;
-    if (event.submitter !== byId('open')) location.hash = `#/${route.name}${query({ prefix, by: route.parameters.by })}`;
+    if (event.submitter !== byId('open')) filterBy({ prefix });
     else if (prefix) location.hash = lockAddress(prefix);
     else byId('prefix').focus();
 });

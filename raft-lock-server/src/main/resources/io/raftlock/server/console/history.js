@@ -4,6 +4,7 @@ import { get, query } from './api.js';
 import { html } from './dom.js';
 import { NONE, capital, count, day, duration, inLocalTime, latency, preciseTime, printable, timeZone } from './format.js';
 import { badge, card, client, column, empty, foreign, lockLink, note, numberColumn, pager, table } from './parts.js';
+import { periodForm } from './period.js';
 import { holderName, isHeld, timeline } from './timeline.js';
 
 const HOLDS_PER_PAGE = 50;
@@ -34,29 +35,33 @@ const LOST_LOCK = column('Lock', (hold) => [
     note(html('a', { href: `#/lock${query({ name: hold.name, token: hold.token })}` }, `token ${hold.token}`)),
 ]);
 
+const LOCK = column('Lock', lockLink);
+const FAMILY = column('Family', ({ name }) => foreign(name));
+
 const BUSY_COLUMNS = [
-    column('Lock', lockLink),
     numberColumn('Grants', ({ grants }) => count(grants)),
     numberColumn('Failed tries', ({ failedTries }) => count(failedTries)),
     numberColumn('Waiting time', ({ waitedMillis }) => length(waitedMillis)),
 ];
 
 export const pastHolds = {
-    load: ({ name, token, lost, cursor }) => get('history', { name, token, lost, cursor, limit: HOLDS_PER_PAGE }),
+    load: ({ name, token, lost, since, until, cursor }) =>
+        get('history', { name, token, lost, since, until, cursor, limit: HOLDS_PER_PAGE }),
     render(found, parameters) {
-        const { name, token, lost } = parameters;
+        const { name, token, lost, since, until } = parameters;
         const views = [
-            ['All holds', { name }, !token && !lost],
-            ['Losses', { name, lost: true }, !token && Boolean(lost)],
+            ['All holds', { name, since, until }, !token && !lost],
+            ['Losses', { name, lost: true, since, until }, !token && Boolean(lost)],
             token && [`Token ${printable(token)}`, { name, token }, true],
         ];
         return [
             card(
                 'History',
                 choices('lock', views),
+                periodForm(parameters),
                 found.holds.length > 0
                     ? [timeline(found), holdTable('History', found, HOLD_COLUMNS)]
-                    : none(lost ? 'losses' : 'holds', found),
+                    : none(lost ? 'losses' : 'holds', found, parameters),
                 caveats(found),
             ),
             pager('lock', parameters, found.cursor, ['Newest holds', 'Older holds']),
@@ -68,8 +73,11 @@ export const history = {
     title: () => 'History',
     hasSearch: true,
     isHistory: true,
-    load: ({ prefix, cursor, by }) =>
-        Promise.all([get('history', { prefix, cursor, lost: true, limit: LOSSES_PER_PAGE }), get('top', { prefix, by })]),
+    load: ({ prefix, since, until, cursor, by, families }) =>
+        Promise.all([
+            get('history', { prefix, since, until, cursor, lost: true, limit: LOSSES_PER_PAGE }),
+            get('top', { prefix, by, families }),
+        ]),
     render: ([losses, top], parameters) =>
         html('div', { class: 'columns wide' }, recentLosses(losses, parameters), busiest(top, parameters)),
 };
@@ -77,9 +85,10 @@ export const history = {
 function recentLosses(found, parameters) {
     return card(
         'Recent losses',
+        periodForm(parameters),
         found.holds.length > 0
             ? holdTable('Recent losses', found, [LOST_LOCK, HOLDER, ENDED, column('Cause', cause)])
-            : none('losses', found),
+            : none('losses', found, parameters),
         caveats(found),
         pager('history', parameters, found.cursor, ['Newest losses', 'Older losses']),
     );
@@ -87,10 +96,16 @@ function recentLosses(found, parameters) {
 
 function busiest({ locks, windowMillis }, parameters) {
     const view = ([by, text]) => [text, { ...parameters, by }, by === (parameters.by ?? 'grants')];
+    const isByFamily = parameters.families === 'true';
+    const columns = [isByFamily ? FAMILY : LOCK, ...BUSY_COLUMNS];
     return card(
         'Busiest locks',
         choices('history', Object.entries(RANKINGS).map(view)),
-        locks.length > 0 ? table('Busiest locks', locks, ({ name }) => name, BUSY_COLUMNS) : empty('None.'),
+        choices('history', [
+            ['Single locks', { ...parameters, families: null }, !isByFamily],
+            ['Families', { ...parameters, families: true }, isByFamily],
+        ]),
+        locks.length > 0 ? table('Busiest locks', locks, ({ name }) => name, columns) : empty('None.'),
         note(`In the last ${duration(windowMillis).replace(/ 0 s$/, '')}.`),
     );
 }
@@ -108,8 +123,10 @@ function holdTable(label, { holds }, columns) {
     return html('div', { class: 'holds' }, table(label, holds, key, shown));
 }
 
-const none = (what, { cursor }) =>
-    empty(cursor ? `None so far: the search continues with older ${what}.` : `No ${what} are recorded.`);
+function none(what, { cursor }, { since, until }) {
+    if (cursor) return empty(`None so far: the search continues with older ${what}.`);
+    return empty(`No ${what} are recorded${since || until ? ` in this period (${timeZone})` : ''}.`);
+}
 
 const about = (estimated) => (estimated ? '≈\u00a0' : '');
 

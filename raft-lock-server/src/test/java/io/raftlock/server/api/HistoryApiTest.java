@@ -73,6 +73,8 @@ class HistoryApiTest {
         assertThat(texts(holds, "reason")).containsExactly("hangs");
         assertThat(texts(holds, "metadata")).containsExactly("run 7");
         assertThat(texts(alice.get("top").body().get("locks"), "name")).containsExactly("alice/a");
+        assertThat(texts(alice.get("top", "families", "true").body().get("locks"), "name"))
+                .containsExactly("alice/*");
         assertThat(bob.get("history", "name", "alice/a").status()).isEqualTo(403);
         assertThat(bob.get("history", "token", texts(holds, "token").get(0)).body().get("holds"))
                 .isEmpty();

@@ -33,6 +33,8 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -154,10 +156,28 @@ class ConsoleHistoryIT {
 
         browser.go("history?prefix=busy/", "No losses are recorded");
         browser.await(BUSIEST, "busy/granted50", "busy/tried15");
+        browser.click(".choices a[href*=families]");
+        browser.await(BUSIEST, "Family", "busy/*65");
+        browser.go("history?prefix=busy/", "busy/granted");
         browser.click(".choices a[href*=failed-tries]");
         browser.await(BUSIEST + " tbody tr:first-child", "busy/tried15");
         browser.click(BUSIEST + " a");
         browser.await("[aria-label=Holders]", "carts");
+    }
+
+    @Test
+    void aPeriodSelectsHoldsUpToTheEndOfItsLastMinute() {
+        cluster.client("report").lock("daily").acquire().release();
+        awaitEnded("daily", 1);
+        Instant minute = Instant.now().truncatedTo(ChronoUnit.MINUTES);
+
+        browser.go(
+                "lock?name=daily&until=2020-01-01T00:00:00Z",
+                "No holds are recorded in this period");
+        browser.go("lock?name=daily&since=2020-01-01T00:00:00Z&until=" + minute, "From");
+        browser.await(".period[data-key$='" + minute + "']", "Show");
+        browser.click(".period button");
+        browser.await(".period[data-key$='59.999Z'] ~ .holds", "report");
     }
 
     /** A node has these only after a crash, so the answer is made up. */

@@ -59,7 +59,7 @@ class BoundsTest {
 
     @Test
     void theBusiestLocksStandOutAmongManyNamesAndAreForgottenLater() {
-        BusyLocks busy = new BusyLocks();
+        BusyLocks busy = new BusyLocks(name -> name);
         for (int count = 0; count < 50_000; count++) {
             AppliedEntry entry = entry(1, 1, 1);
             entry.grantedLocks.add(new LockName("order/" + count));

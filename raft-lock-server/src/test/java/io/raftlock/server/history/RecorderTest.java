@@ -23,6 +23,7 @@ import io.raftlock.server.raft.engine.Engine;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -257,7 +259,7 @@ class RecorderTest {
         end("nightly", 60_000, Outcome.RELEASED);
         end("paused", 60_000, Outcome.SESSION_EXPIRED);
         restart();
-        for (int count = 0; count < 5_000; count++) {
+        for (int count = 0; count < 15_000; count++) {
             end("slow", 2_000, Outcome.RELEASED);
             end("careless", 1, Outcome.TIME_LIMIT);
             end("order/" + count, 1, Outcome.RELEASED);
@@ -273,15 +275,85 @@ class RecorderTest {
     }
 
     @Test
+    @Tag("slow")
+    void aBusyFamilyDoesNotPushOutLastNightsJob() throws IOException {
+        end("nightly", 60_000, Outcome.RELEASED);
+        for (int count = 0; count < 25_000; count++) {
+            end("orders/" + count, 1_100, Outcome.RELEASED);
+        }
+
+        assertThat(find(named("nightly"))).hasSize(1);
+        assertThat(gaps(all())).extracting(HistoryGap::kind).containsExactly(Kind.DELETED_BUSY);
+    }
+
+    @Test
+    @Tag("slow")
+    void oneClassOfHoldsUsesTheRoomThatOthersAndCompressionLeave() throws IOException {
+        for (int count = 0; count < 8_000; count++) {
+            end("orders/" + count, 1_100, Outcome.RELEASED);
+        }
+
+        assertThat(gaps(all())).isEmpty();
+        assertThat(keeper.current().store().checkpoint().usage())
+                .anyMatch(usage -> usage.bytes() > SIZE_BYTES / 2);
+    }
+
+    @Test
+    void aWallClockThatWasSetBackHidesNoEarlierHoldOrGap() throws IOException {
+        long sinceMillis = EPOCH + clockMillis - 60_000;
+        HoldRecord before = end("a", 1, Outcome.RELEASED);
+        clockMillis += 5_000;
+        index += 5;
+        announce(clockMillis - 1_000, EPOCH - Duration.ofHours(2).toMillis());
+        HoldRecord across = end("a", 2_000, Outcome.RELEASED);
+        announce(clockMillis, EPOCH);
+        HoldRecord after = end("a", 0, Outcome.RELEASED);
+        HistoryQuery recent = new HistoryQuery("a", false, sinceMillis, 0, "", 0, false);
+
+        assertThat(find(recent))
+                .extracting(HoldRecord::id)
+                .containsExactly(after.id(), across.id(), before.id());
+        assertThat(gaps(recent)).extracting(HistoryGap::kind).containsExactly(Kind.NOT_RECORDED);
+    }
+
+    @Test
+    void holdsExpireByElapsedTimeWhateverTheWallClockShowed() throws IOException {
+        announce(clockMillis, 1);
+        end("a", 0, Outcome.RELEASED);
+        announce(clockMillis, EPOCH + Duration.ofDays(365).toMillis());
+        end("a", 0, Outcome.RELEASED);
+
+        keeper.current().expire(60_000, 59_000);
+        assertThat(find(all())).hasSize(2);
+        keeper.current().expire(60_000, 61_000);
+        assertThat(find(all())).isEmpty();
+    }
+
+    @Test
     void aFloodOfLargeHoldsStaysWithinTheSizeOnDisk() throws IOException {
+        assertFloodFits(0, 15_000);
+    }
+
+    /** This is when the estimate of the compression is furthest off. */
+    @Test
+    @Tag("long")
+    void soDoesAFullStoreWhoseHoldsStopCompressing() throws IOException {
+        assertFloodFits(30_000, 30_000);
+    }
+
+    private void assertFloodFits(int compressibleHolds, int randomHolds) throws IOException {
         long sizeBytes = 16 << 20;
         Path directory = folder.resolve("flood");
         Random random = new Random(1);
         long peakBytes = 0;
         try (Recorder recorder = Recorder.open(directory, sizeBytes)) {
-            for (int at = 1; at <= 15_000; at++) {
+            for (int at = 1; at <= compressibleHolds + randomHolds; at++) {
                 String name =
-                        random.ints(500, '!', '~').mapToObj(Character::toString).collect(joining());
+                        at <= compressibleHolds
+                                ? "x".repeat(490) + at
+                                : random.ints(500, '!', '~')
+                                        .mapToObj(Character::toString)
+                                        .collect(joining());
                 Outcome outcome = at % 2 == 0 ? Outcome.RELEASED : Outcome.SESSION_EXPIRED;
                 recorder.record(entry(at, 1, at + 5_000, hold(at, name, at, at + 5_000, outcome)));
                 if (at % 100 == 0) {
@@ -314,7 +386,7 @@ class RecorderTest {
         clockMillis += 60_000;
         HoldRecord recent = end("a", 5_000, Outcome.RELEASED);
         long limit = EPOCH + recent.beganMillis();
-        keeper.current().expire(limit);
+        keeper.current().expire(30_000, 0);
 
         assertThat(find(named("a"))).extracting(HoldRecord::id).containsExactly(recent.id());
         assertThat(gaps(all())).extracting(HistoryGap::kind).containsExactly(Kind.DELETED_LONG);

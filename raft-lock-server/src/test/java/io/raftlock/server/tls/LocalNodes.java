@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.Consumer;
 
 import javax.net.ssl.SSLContext;
@@ -161,5 +162,10 @@ public final class LocalNodes implements AutoCloseable {
         cluster.running().forEach(cluster::stop);
         Folders.delete(folder);
         cluster.close();
+    }
+
+    /** Replaces the nodes' certificate, which they load within seconds. */
+    public void renewUntil(Instant expiry) {
+        files().write("node", files().node(expiry));
     }
 }

@@ -1,0 +1,33 @@
+// The time filter of the history. An address has instants, so that it means the same in every time zone.
+
+import { html } from './dom.js';
+import { timeZone } from './format.js';
+
+const MINUTE_MILLIS = 60_000;
+
+/** Its key makes a refresh keep what is being typed, and another period replace it. */
+export function periodForm({ since, until }) {
+    const field = (label, name, instant) =>
+        html('label', {}, label, html('input', { type: 'datetime-local', name, value: localMinute(instant) }));
+    return html(
+        'form',
+        { class: 'period', 'data-key': `${since} ${until}`, 'aria-label': `Period, in ${timeZone}` },
+        field('From', 'since', since),
+        field('To', 'until', until),
+        html('button', {}, 'Show'),
+    );
+}
+
+/** Returns the parameters that a submitted form stands for. The period includes its last minute. */
+export function periodOf({ elements: { since, until } }) {
+    const instant = ({ value }, millis) => value && new Date(Date.parse(value) + millis).toJSON();
+    return { since: instant(since, 0), until: instant(until, MINUTE_MILLIS - 1) };
+}
+
+/** Returns why the period cannot be searched, or an empty string. */
+export const periodError = ({ since, until }) => (since && until && until < since ? 'Choose an end after the start.' : '');
+
+function localMinute(instant) {
+    const time = new Date(instant);
+    return new Date(time - time.getTimezoneOffset() * MINUTE_MILLIS).toJSON()?.slice(0, 16);
+}
