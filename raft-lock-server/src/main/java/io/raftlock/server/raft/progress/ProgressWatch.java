@@ -284,7 +284,10 @@ public final class ProgressWatch {
         // A blocked engine may still claim to lead, but its successor has a higher log position.
         obstacle =
                 mostAdvanced(voters.stream().filter(Voter::isLeader))
-                        .map(PeerReport::obstacle)
+                        .map(
+                                leader ->
+                                        leader.obstacle()
+                                                + (leader.isStalled() ? slowFollowers(voters) : ""))
                         .orElse("");
         boolean isSlow =
                 view.delay().millis() >= HandoverRule.STUCK_MILLIS
@@ -294,6 +297,20 @@ public final class ProgressWatch {
                         .map(PeerReport::leaderId)
                         .filter(id -> isSlow && !id.equals(nodeId))
                         .orElse("");
+    }
+
+    /** Names the followers that may be the cause of their leader's stall. */
+    private static String slowFollowers(List<Voter> voters) {
+        String ids =
+                voters.stream()
+                        .filter(
+                                voter ->
+                                        !voter.isLeader()
+                                                && voter.delayMillis() >= Fitness.SLOW_DELAY_MILLIS)
+                        .map(Voter::id)
+                        .sorted()
+                        .collect(Collectors.joining(", "));
+        return ids.isEmpty() ? "" : " (slow followers: " + ids + ")";
     }
 
     private static Optional<PeerReport> mostAdvanced(Stream<Voter> voters) {

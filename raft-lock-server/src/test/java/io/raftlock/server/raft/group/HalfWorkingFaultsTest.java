@@ -228,6 +228,9 @@ class HalfWorkingFaultsTest {
                 .values()
                 .forEach(
                         node -> await(() -> node.progress().obstacle().startsWith(reason), reason));
+        await(
+                () -> group.leader().progress().obstacle().matches(".*slow followers: n., n.\\)"),
+                "it names the slow followers");
 
         stuck.clear();
         group.nodes
