@@ -25,6 +25,7 @@ class StandstillIT {
 
     @Test
     @Tag("long")
+    @Tag("alone") // A thousand clients in one JVM must reconnect before their leases run out.
     void aLeaderThatWakesUpEndsNoneOfAThousandSessions() throws Exception {
         ClusterRun.onThreeNodes(
                 "long-standstill",
