@@ -90,7 +90,8 @@ final class LiveSessions implements AutoCloseable {
         assertThat(all.holds()).isEqualTo(count);
         for (NodeProcess node : cluster.nodes()) {
             assertThat(node.log()).doesNotContain("ended: SESSION_");
-            assertThat(node.meters().map(Meters::sessionsEnded)).isEqualTo(Optional.of(0L));
+            Meters meters = Await.value("the node serves its metrics", BOUND, node::meters);
+            assertThat(meters.sessionsEnded()).isZero();
         }
     }
 

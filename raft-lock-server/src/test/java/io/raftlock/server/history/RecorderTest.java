@@ -255,6 +255,7 @@ class RecorderTest {
     }
 
     @Test
+    @Tag("slow")
     void busyLocksPushOutNeitherLastNightsJobNorALossNorTheHoldAfterIt() throws IOException {
         end("nightly", 60_000, Outcome.RELEASED);
         end("paused", 60_000, Outcome.SESSION_EXPIRED);
@@ -330,6 +331,7 @@ class RecorderTest {
     }
 
     @Test
+    @Tag("slow")
     void aFloodOfLargeHoldsStaysWithinTheSizeOnDisk() throws IOException {
         assertFloodFits(0, 15_000);
     }

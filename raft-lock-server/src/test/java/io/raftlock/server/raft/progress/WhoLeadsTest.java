@@ -37,6 +37,7 @@ class WhoLeadsTest {
 
     /** Leaves out the scenarios that differ only in the order of the nodes after the leader. */
     @Test
+    @Tag("slow")
     void soDoesEveryMixOfFiveConditions() {
         assertNoViolations(
                 Enumeration.scenarios(5, Links.ZONE)
@@ -50,6 +51,7 @@ class WhoLeadsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
+    @Tag("slow")
     void aHealthyMajorityTakesOverEvenIfProbesMissTheFault(int size) {
         assertNoViolations(
                 Enumeration.scenarios(size, Links.NARROW).filter(Scenario::hasHealthyMajority));
