@@ -123,6 +123,8 @@
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
     <!-- Ends tests that hang, on slow machines too. -->
     <test.limit>20 m</test.limit>
+    <!-- The JVM option for huge pages, which the scripts set if the kernel offers them. -->
+    <test.pages/>
     <!-- A JUnit tag expression that selects the tests to run. -->
     <test.tags>!long</test.tags>
     <warnings.fail>true</warnings.fail>
@@ -521,7 +523,7 @@
           <includes>
             <include>**/*Test.java</include>
           </includes>
-          <argLine>@{argLine} ${test.jit} -Xmx1g -XX:+UseSerialGC</argLine>
+          <argLine>@{argLine} ${test.jit} ${test.pages} -Xmx1g -XX:+UseSerialGC</argLine>
           <forkCount>${test.forks}</forkCount>
           <groups>${test.tags}</groups>
           <systemPropertyVariables>
@@ -538,7 +540,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>@{argLine} ${test.jit}</argLine>
+          <argLine>@{argLine} ${test.jit} ${test.pages}</argLine>
           <forkCount>${test.forks}</forkCount>
           <groups>${test.tags}</groups>
           <systemPropertyVariables>

@@ -76,13 +76,14 @@ require_chaos_tools() {
 
 # --- The build ------------------------------------------------------------------------------------
 
-# Runs Maven. The default collector would cost the compiler a tenth more time.
+# Runs Maven. The default collector would cost the compiler a tenth more time, and small pages a fifth.
 maven() {
-    local options=${MAVEN_OPTS-}
+    local options=${MAVEN_OPTS-} pages=''
+    ! grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled || pages=-XX:+UseTransparentHugePages
     # A JVM with two collectors set does not start.
     [[ -n $options${JAVA_TOOL_OPTIONS-}${JDK_JAVA_OPTIONS-}${_JAVA_OPTIONS-} ]] ||
         options='-XX:+UseParallelGC -XX:InitialRAMPercentage=5'
-    MAVEN_OPTS=$options mvn -B -ntp "$@"
+    MAVEN_OPTS="$pages $options" mvn -B -ntp ${pages:+"-Dtest.pages=$pages"} "$@"
 }
 
 # Usage: build MODULES [MAVEN OPTION]... Builds them and their dependencies, without tests and static checks.
