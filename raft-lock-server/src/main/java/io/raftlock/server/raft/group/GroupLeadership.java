@@ -11,6 +11,7 @@ import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.protocol.Response.MemberView;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.log.Leadership;
+import io.raftlock.server.log.Verdict;
 import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.metrics.GroupMetrics;
 import io.raftlock.server.raft.Polling;
@@ -219,7 +220,7 @@ final class GroupLeadership {
             proposer.propose(
                     proposer.leaderTerm(),
                     new Command.Stamp(),
-                    verdict -> mayTransfer.complete(true));
+                    verdict -> mayTransfer.complete(verdict instanceof Verdict.Done));
         } else {
             mayTransfer.complete(false);
         }
@@ -247,7 +248,13 @@ final class GroupLeadership {
         Thread thread =
                 new Thread(() -> onDone.accept(transferOnRequest(memberId)), "raft-transfer");
         thread.setDaemon(true);
-        thread.start();
+        try {
+            thread.start();
+        } catch (OutOfMemoryError noThread) {
+            isTransferRequested.set(false);
+            onDone.accept(
+                    Optional.of(nodeId + " cannot start a thread: raise its limit on processes"));
+        }
     }
 
     /** Performs a requested transfer. Returns why it failed, or empty on success. */

@@ -180,6 +180,18 @@ class HalfWorkingFaultsTest {
         assertTransferIsRefused(leader);
     }
 
+    @Test
+    void soIsOneWhileTheStalledLeadersQueueIsFull() {
+        RaftGroup leader = group.leader();
+        long term = leader.leadership().term();
+        stuck.addAll(group.nodes.keySet());
+        for (int i = 0; i < 16_384 + Proposer.RESERVED_FOR_LEADER; i++) {
+            leader.propose(term, new Command.Stamp(), verdict -> {});
+        }
+
+        assertTransferIsRefused(leader);
+    }
+
     private static void assertTransferIsRefused(RaftGroup leader) {
         CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
         leader.transferLeadership("", refusal::complete);
