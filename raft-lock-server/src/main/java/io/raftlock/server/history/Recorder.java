@@ -72,20 +72,35 @@ final class Recorder implements AutoCloseable {
         restoreLosses();
     }
 
+    /**
+     * Replays both spaces in the order of the log, since a loss and the next hold can be in either.
+     */
     private void restoreLosses() throws IOException {
-        HoldRecord.Id start = scanStart(Space.LOST);
+        try (HoldStore.Cursor lost = scanNewest(Space.LOST);
+                HoldStore.Cursor oftenLost = scanNewest(Space.OFTEN_LOST)) {
+            while (lost.key() != null || oftenLost.key() != null) {
+                HoldStore.Cursor next =
+                        idAt(lost).compareTo(idAt(oftenLost)) < 0 ? lost : oftenLost;
+                admission.restore(next.hold());
+                next.advance();
+            }
+        }
+    }
+
+    private static HoldRecord.Id idAt(HoldStore.Cursor holds) {
+        return holds.key() == null ? HoldRecord.Id.OPEN : holds.key().id();
+    }
+
+    private HoldStore.Cursor scanNewest(Space space) throws IOException {
+        HoldRecord.Id start = scanStart(space);
         try (HoldStore.Cursor holds =
-                store.scan(Space.LOST, HoldRecord.Id.OPEN, /* isBackward= */ true)) {
+                store.scan(space, HoldRecord.Id.OPEN, /* isBackward= */ true)) {
             for (int count = 0; count < MAX_RESTORED_LOSSES && holds.key() != null; count++) {
                 start = holds.key().id();
                 holds.advance();
             }
         }
-        try (HoldStore.Cursor holds = store.scan(Space.LOST, start, /* isBackward= */ false)) {
-            for (; holds.key() != null; holds.advance()) {
-                admission.restore(holds.hold());
-            }
-        }
+        return store.scan(space, start, /* isBackward= */ false);
     }
 
     static Recorder open(Path directory, long sizeBytes) throws IOException {

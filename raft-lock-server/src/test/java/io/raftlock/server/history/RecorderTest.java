@@ -419,4 +419,21 @@ class RecorderTest {
 
         assertThat(find(all())).isEmpty();
     }
+
+    @Test
+    void theHoldAfterALossInABusyFamilyIsKeptAcrossARestart() throws IOException {
+        for (int i = 0; i < 2_000; i++) {
+            end("orders/" + i, 1, Outcome.SESSION_EXPIRED);
+        }
+        restart();
+        for (int i = 0; i < 5_000; i++) {
+            end("orders/" + (2_000 + i), 1, Outcome.RELEASED);
+        }
+
+        // Only a fraction of a flood of short holds is stored.
+        for (int i = 1_980; i < 2_000; i++) {
+            HoldRecord next = end("orders/" + i, 1, Outcome.RELEASED);
+            assertThat(find(named("orders/" + i))).extracting(HoldRecord::id).contains(next.id());
+        }
+    }
 }
