@@ -1,6 +1,7 @@
 package io.raftlock.bench.failover;
 
 import io.raftlock.bench.peer.PeerLock;
+import io.raftlock.bench.server.Recipes;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.RaftLockClient;
@@ -44,7 +45,6 @@ final class MembersRun {
     private static final Duration TTL = Duration.ofSeconds(10);
 
     private static final String SECRET = "secret-of-the-benchmark";
-    private static final List<String> JVM_FLAGS = List.of("-Xmx512m", "-XX:+UseSerialGC");
 
     private static final Duration START_BOUND = Duration.ofSeconds(30);
     private static final Duration CHANGE_BOUND = Duration.ofSeconds(60);
@@ -74,7 +74,7 @@ final class MembersRun {
                         folder.resolve("members"),
                         3,
                         List.of("admin-secret: " + SECRET),
-                        JVM_FLAGS);
+                        Recipes.DEFAULT_NODE);
     }
 
     /**

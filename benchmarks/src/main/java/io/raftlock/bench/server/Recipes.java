@@ -40,6 +40,10 @@ public final class Recipes {
                     "-XX:Tier0InvokeNotifyFreqLog=5",
                     "-XX:InlineSmallCode=1000");
 
+    /** The same, with the default heap. */
+    public static final List<String> DEFAULT_NODE =
+            Stream.concat(Stream.of(HEAP), NODE_OPTIONS.stream()).toList();
+
     static final int SERVERS = 3;
 
     private Recipes() {}
