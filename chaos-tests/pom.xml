@@ -11,7 +11,7 @@
   <description>Faults on real processes, and checks of what clients saw.</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <test.forks>3</test.forks>
+    <test.forks>4</test.forks>
   </properties>
   <dependencies>
     <dependency>

@@ -10,6 +10,7 @@
   <name>raft-lock-server</name>
   <description>The node: lock state machine, sessions, Raft engine, front end.</description>
   <properties>
+    <class-data.skip>${skipTests}</class-data.skip>
     <module.name>io.raftlock.server</module.name>
     <public.api>io/raftlock/server/RaftLockServer.java, io/raftlock/server/config/*.java, io/raftlock/server/raft/EntryObserver.java, io/raftlock/server/raft/FatalHandler.java, io/raftlock/server/raft/Node*Exception.java</public.api>
     <!-- Every tier checks this module's minimum coverage. -->
@@ -229,7 +230,7 @@
             </goals>
             <phase>post-integration-test</phase>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${class-data.skip}</skip>
               <executable>${java.home}/bin/java</executable>
               <classpathScope>test</classpathScope>
               <arguments>

@@ -50,7 +50,11 @@ record Unpacked(Path folder) {
 
     /** Returns the JVM options for nodes and commands. The launcher splits them at blanks. */
     String javaOptions() {
-        List<String> options = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1"));
+        // The JVM's own threshold: these nodes end before the launcher's early compilation pays
+        // off.
+        List<String> options =
+                new ArrayList<>(
+                        List.of("-XX:TieredStopAtLevel=1", "-XX:Tier3InvocationThreshold=200"));
         if (Files.isSymbolicLink(folder.resolve(Distribution.find().jar().getFileName()))) {
             ClassData.flags().stream().filter(flag -> !flag.contains(" ")).forEach(options::add);
         }
