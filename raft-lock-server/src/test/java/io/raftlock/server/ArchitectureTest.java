@@ -35,6 +35,7 @@ class ArchitectureTest {
     private static final String LOCK = "io.raftlock.server.lock..";
     private static final String SESSION = "io.raftlock.server.session..";
     private static final String LOG = "io.raftlock.server.log..";
+    private static final String LOGGING = "io.raftlock.server.logging..";
     private static final String CONFIG = "io.raftlock.server.config..";
     private static final String FORMAT = "io.raftlock.server.format..";
     private static final String RAFT = "io.raftlock.server.raft..";
@@ -74,6 +75,7 @@ class ArchitectureTest {
                                     LOCK,
                                     PROTOCOL,
                                     "java.lang..",
+                                    "java.math",
                                     "java.util",
                                     "java.util.function",
                                     "java.util.stream",
@@ -121,8 +123,7 @@ class ArchitectureTest {
                     .that()
                     .resideInAnyPackage(SESSION, NET)
                     .and()
-                    .haveNameNotMatching(
-                            ".*[.](TickLoop|ClientListener|AuditLog|MemoryGuard|Listing)([$].*)?")
+                    .haveNameNotMatching(".*[.](TickLoop|ClientListener|AuditLog|Listing)([$].*)?")
                     .should()
                     .accessTargetWhere(
                             describe(
@@ -252,11 +253,11 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule theEngineKnowsTheLocksAndTheirFormat =
-            serverDependencies(RAFT, LOCK, LOG, FORMAT, RAFT, WIRE, TLS, METRICS);
+            serverDependencies(RAFT, LOCK, LOG, FORMAT, RAFT, WIRE, TLS, METRICS, LOGGING);
 
     @ArchTest
     static final ArchRule theFrontEndsDoNotKnowEachOther =
-            serverDependencies(NET, LOCK, LOG, SESSION, NET, WIRE, TLS, METRICS);
+            serverDependencies(NET, LOCK, LOG, SESSION, NET, WIRE, TLS, METRICS, LOGGING);
 
     /** It reaches locks by the client protocol alone, so that rights and limits hold for it too. */
     @ArchTest

@@ -192,6 +192,7 @@ final class Replay {
                     SET_KEY_LIMITS_WITH_GRACE,
                     ATTRIBUTED,
                     ANNOUNCE_CLOCK,
+                    DISCARD_ANSWERS,
                     MALFORMED -> {}
         }
     }

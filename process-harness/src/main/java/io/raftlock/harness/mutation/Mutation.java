@@ -8,7 +8,8 @@ import java.util.List;
  * had.
  */
 public enum Mutation {
-    REQUESTS_ARE_NOT_REMEMBERED("lock/AnsweredRequests", "answers.add(index, answer);", "return;"),
+    REQUESTS_ARE_NOT_REMEMBERED(
+            "lock/AnsweredRequests", "answers.insert(-index - 1, number, outcome);", "return;"),
 
     A_CANCEL_THAT_OVERTAKES_ITS_ACQUIRE_IS_FORGOTTEN(
             "lock/LockCommands",

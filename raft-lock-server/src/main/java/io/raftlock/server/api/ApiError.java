@@ -1,6 +1,7 @@
 package io.raftlock.server.api;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.RequestIds;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.wire.HttpRules;
 
@@ -64,8 +65,8 @@ final class ApiError extends RuntimeException {
         return new ApiError(
                 refused.code(),
                 refused.code() == ErrorCode.ALREADY_COMPLETED
-                        ? "the requestId is %d or more below the session's highest, so its response is no longer stored: use increasing ids"
-                                .formatted(RequestNumber.WINDOW)
+                        ? "the requestId is %d or more below the session's highest (%d at the cluster's memory limit), so its response is no longer stored: use increasing ids"
+                                .formatted(RequestNumber.WINDOW, RequestIds.ALWAYS_KEPT)
                         : refused.message());
     }
 

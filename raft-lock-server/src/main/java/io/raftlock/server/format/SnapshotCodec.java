@@ -2,9 +2,11 @@ package io.raftlock.server.format;
 
 import static io.raftlock.server.format.DiskCodec.DISK;
 
+import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.lock.AnswerList;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.KeyLimits;
@@ -20,6 +22,7 @@ import io.raftlock.server.lock.User;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -223,6 +226,13 @@ public final class SnapshotCodec {
         } else {
             Invariant.check(session.recalls().isEmpty(), "recalls require a newer format");
         }
+        if (format >= Snapshot.DISCARDS_FORMAT) {
+            out.writeValue(new Bytes(session.discardedIds().toByteArray()));
+        } else {
+            Invariant.check(
+                    session.discardedIds().signum() == 0,
+                    "discarded answers require a newer format");
+        }
     }
 
     /** Returns how many leading record components of {@link KeyLimits} the format stores. */
@@ -256,14 +266,25 @@ public final class SnapshotCodec {
                 in.readLong(),
                 hasTtlCheckpoints(format) ? in.readLong() : 0,
                 in.readLong(),
-                readList(in.readCount(), () -> readAnswer(in)),
+                readAnswers(in),
                 hasRecallsAndQuotas(format)
                         ? readList(in.readCount(), () -> DISK.read(in, Recall.class))
-                        : List.of());
+                        : List.of(),
+                format >= Snapshot.DISCARDS_FORMAT ? readBits(in) : BigInteger.ZERO);
     }
 
-    private static SessionRecord.Answer readAnswer(FieldReader in) throws IOException {
-        return new SessionRecord.Answer(in.readLong(), OutcomeCodec.read(in));
+    private static AnswerList readAnswers(FieldReader in) throws IOException {
+        AnswerList answers = new AnswerList();
+        for (int left = in.readCount(); left > 0; left--) {
+            answers.append(in.readLong(), OutcomeCodec.read(in));
+        }
+        return answers;
+    }
+
+    private static BigInteger readBits(FieldReader in) throws IOException {
+        BigInteger bits = new BigInteger(1, in.readValue().toArray());
+        // Nearly all sessions have none, and share one object.
+        return bits.signum() == 0 ? BigInteger.ZERO : bits;
     }
 
     private static boolean hasLockKindsAndUsers(int format) {

@@ -25,12 +25,12 @@ final class ClientUsage {
         if (usage == null) {
             usage = new Usage(client);
             byClient.put(client, usage);
-            footprint.add(Footprint.ofClient(client));
+            footprint.addToSessions(Footprint.ofClient(client));
         }
         usage.add(resource, delta);
         if (usage.isZero()) {
             byClient.remove(client);
-            footprint.add(-Footprint.ofClient(client));
+            footprint.addToSessions(-Footprint.ofClient(client));
         }
         return usage;
     }

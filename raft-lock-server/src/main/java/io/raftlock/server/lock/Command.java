@@ -199,6 +199,9 @@ public sealed interface Command {
      */
     record AnnounceClock(long afterMillis, long offsetMillis) implements Command {}
 
+    /** Frees memory by discarding a session's old answers; see {@link AnsweredRequests}. */
+    record DiscardAnswers(SessionId session) implements Command {}
+
     /** An unreadable command in the log. Every node refuses it. */
     record Malformed() implements Command {}
 
@@ -373,6 +376,7 @@ public sealed interface Command {
          * from their maximum TTL.
          */
         SET_KEY_LIMITS_WITH_GRACE(37, Snapshot.NESTING_FORMAT, SetKeyLimits.class),
+        DISCARD_ANSWERS(38, Snapshot.DISCARDS_FORMAT, DiscardAnswers.class),
         MALFORMED(0, 1, Malformed.class);
 
         private static final KindTable<Kind> TABLE =

@@ -7,6 +7,7 @@ import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.RequestIds;
 
 /**
  * An upper estimate of the state's heap usage, on a JVM with compressed references. It is derived
@@ -23,8 +24,14 @@ final class Footprint {
     static final int QUEUE_BYTES = 376;
 
     private static final int CLIENT_BYTES = 456;
-    private static final int SESSION_BYTES = 760;
-    private static final int ANSWER_BYTES = 64;
+    private static final int SESSION_BYTES = 840;
+    private static final int ANSWER_BYTES = 16;
+    private static final int OUTCOME_BYTES = 32;
+    private static final int DISCARDED_IDS_BYTES = 64 + RequestIds.WINDOW / Byte.SIZE;
+
+    /** The size of an answer with its outcome in the releases before format 8. */
+    private static final int UNCOMPACTED_ANSWER_BYTES = 64;
+
     private static final int RESULT_BYTES = 72;
     private static final int RESULT_KEY_BYTES = 36;
 
@@ -58,12 +65,57 @@ final class Footprint {
     private static final int VALUE_BYTES = 32;
 
     private long bytes;
+    private long storedBytes;
+    private long sessionBytes;
+    private long answerBytes;
+    private long compactionBytes;
 
     long bytes() {
         return bytes;
     }
 
+    /** Returns how much more the answers take in the releases before format 8. */
+    long compactionBytes() {
+        return compactionBytes;
+    }
+
+    MemoryUse parts(long extraAnswerBytes) {
+        return new MemoryUse(
+                bytes - storedBytes - sessionBytes - answerBytes,
+                storedBytes,
+                sessionBytes,
+                answerBytes + extraAnswerBytes);
+    }
+
+    /** Adds to the size of the locks. */
     void add(long delta) {
+        bytes += delta;
+    }
+
+    void addToStored(long delta) {
+        storedBytes += delta;
+        bytes += delta;
+    }
+
+    void addToSessions(long delta) {
+        sessionBytes += delta;
+        bytes += delta;
+    }
+
+    /** Adds an answer, which is an outcome that a session keeps for retries, or removes it (-1). */
+    void addAnswer(Outcome outcome, long sign) {
+        int fixedBytes = ANSWER_BYTES + (AnswerList.isShared(outcome) ? 0 : OUTCOME_BYTES);
+        compactionBytes += sign * (UNCOMPACTED_ANSWER_BYTES - fixedBytes);
+        addToAnswers(sign * (fixedBytes + ofDetails(outcome)));
+    }
+
+    /** Adds a session's set of discarded ids, or removes it (-1). */
+    void addDiscardedIds(long sign) {
+        addToAnswers(sign * DISCARDED_IDS_BYTES);
+    }
+
+    private void addToAnswers(long delta) {
+        answerBytes += delta;
         bytes += delta;
     }
 
@@ -72,24 +124,22 @@ final class Footprint {
         return CLIENT_BYTES + ofText(name);
     }
 
-    /**
-     * Returns the size of a session without its claims, recalls and {@linkplain #ofAnswer answers}.
-     */
+    /** Returns the size of a session without its claims, recalls and answers. */
     static long ofSession(ClientMetadata client) {
         return SESSION_BYTES + ofText(client.name()) + ofText(client.host());
     }
 
-    /** Returns the size of an answer: a request's outcome that a session keeps for retries. */
-    static long ofAnswer(Outcome outcome) {
+    private static long ofDetails(Outcome outcome) {
         if (outcome instanceof Outcome.Transacted transacted) {
-            long total = ANSWER_BYTES + RESULT_BYTES;
+            long total = RESULT_BYTES;
             for (KeyResult.Key key : transacted.result().keys()) {
                 total += RESULT_KEY_BYTES + ofValue(key.value());
             }
             return total;
         }
-        return ANSWER_BYTES
-                + (outcome instanceof Outcome.Refused refused ? ofText(refused.detail()) : 0);
+        return outcome instanceof Outcome.Refused refused && !refused.detail().isEmpty()
+                ? ofText(refused.detail())
+                : 0;
     }
 
     /** Returns the size of a lock without its claims and its queue. */

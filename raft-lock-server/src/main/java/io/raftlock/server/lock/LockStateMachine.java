@@ -196,6 +196,7 @@ public final class LockStateMachine {
                 reports.announce((Command.AnnounceClock) command);
                 yield new Outcome.Done();
             }
+            case DISCARD_ANSWERS -> sessions.discardAnswers((Command.DiscardAnswers) command);
             case MALFORMED -> new Outcome.Refused(ErrorCode.MALFORMED);
         };
     }
@@ -356,7 +357,22 @@ public final class LockStateMachine {
 
     /** Returns an estimate of the state's heap usage. */
     public long footprintBytes() {
-        return footprint.bytes();
+        return footprint.bytes() + reserveForOlderReleases();
+    }
+
+    /** Returns the parts of {@link #footprintBytes}. */
+    public MemoryUse memoryUse() {
+        return footprint.parts(reserveForOlderReleases());
+    }
+
+    /** Returns what the state would take in the releases before format 8. */
+    public long uncompactedFootprintBytes() {
+        return footprint.bytes() + footprint.compactionBytes();
+    }
+
+    /** Until the format rises, the state must also fit into a node with an older release. */
+    private long reserveForOlderReleases() {
+        return format() < Snapshot.DISCARDS_FORMAT ? footprint.compactionBytes() : 0;
     }
 
     /**
@@ -544,6 +560,7 @@ public final class LockStateMachine {
                         ? lockCommands.perform(position, session, command)
                         : new Outcome.Refused(ErrorCode.DENIED);
         session.requests().put(request.number(), outcome);
+        sessions.noteAnswersOf(session);
         return outcome;
     }
 

@@ -5,6 +5,7 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.RequestIds;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
@@ -149,6 +150,16 @@ final class Session {
     @Nullable Claim claim(long number) {
         Claim hold = find(holds, number);
         return hold == null ? find(waits, number) : hold;
+    }
+
+    /** Whether an acquire with this {@linkplain RequestIds request id} waits or holds. */
+    boolean hasClaimWithId(long requestId) {
+        Claim first = searchKey(requestId << RequestIds.SHIFT);
+        return hasId(holds.ceiling(first), requestId) || hasId(waits.ceiling(first), requestId);
+    }
+
+    private static boolean hasId(@Nullable Claim claim, long requestId) {
+        return claim != null && RequestIds.of(claim.number()) == requestId;
     }
 
     boolean isWaiting(long number) {
@@ -300,6 +311,7 @@ final class Session {
                 deadlineMillis,
                 requests.answeredUpTo(),
                 requests.copy(),
-                recalls.copy());
+                recalls.copy(),
+                requests.discardedIds());
     }
 }

@@ -1,9 +1,11 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.RequestIds;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
+import java.math.BigInteger;
 import java.util.List;
 
 /**
@@ -17,6 +19,8 @@ import java.util.List;
  * @param answeredUpTo the request number up to which the client has acknowledged all answers
  * @param answers the answers to the requests numbered above {@code answeredUpTo}, in ascending
  *     order
+ * @param discardedIds the {@linkplain RequestIds request ids} whose answers were discarded, as a
+ *     bit set. Bit 0 stands for the id of {@code answeredUpTo}
  */
 public record SessionRecord(
         SessionId id,
@@ -28,7 +32,8 @@ public record SessionRecord(
         long deadlineMillis,
         long answeredUpTo,
         List<Answer> answers,
-        List<Recall> recalls) {
+        List<Recall> recalls,
+        BigInteger discardedIds) {
 
     /** Creates the record of an unauthenticated session. */
     public SessionRecord(
@@ -50,7 +55,8 @@ public record SessionRecord(
                 deadlineMillis,
                 answeredUpTo,
                 answers,
-                List.of());
+                List.of(),
+                BigInteger.ZERO);
     }
 
     /** The outcome of the request with the given number. */

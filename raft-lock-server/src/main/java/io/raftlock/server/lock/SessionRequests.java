@@ -49,6 +49,11 @@ public final class SessionRequests {
         return find(id).map(session -> session.requests().answeredUpTo()).orElse(0L);
     }
 
+    /** Returns sessions for which a {@link Command.DiscardAnswers} is likely to free memory. */
+    public List<SessionId> withOldAnswers(int maxCount) {
+        return sessions.withOldAnswers().stream().limit(maxCount).map(Session::id).toList();
+    }
+
     private Optional<Session> find(SessionId id) {
         return Optional.ofNullable(sessions.find(id));
     }

@@ -29,6 +29,9 @@ final class Sessions {
     /** Used for paged listings. Commands use the faster hash lookup. */
     private final TreeMap<SessionId, Session> sortedById = new TreeMap<>();
 
+    /** Only tells the leader where to discard answers, so nodes need not agree on it. */
+    private final Set<Session> withOldAnswers = new LinkedHashSet<>();
+
     private int checkpointCount;
 
     Sessions(ClientUsage clients, Footprint footprint) {
@@ -97,8 +100,9 @@ final class Sessions {
                     .add(session);
         }
         byUser.computeIfAbsent(session.user(), any -> new LinkedHashSet<>()).add(session);
-        footprint.add(Footprint.ofSession(session.metadata()));
+        footprint.addToSessions(Footprint.ofSession(session.metadata()));
         session.requests().chargeTo(footprint);
+        noteAnswersOf(session);
         session.recalls().chargeTo(footprint);
         checkpointCount += session.hasCheckpoint() ? 1 : 0;
         Invariant.check(byId.put(session.id(), session) == null, "a session id must be unique");
@@ -122,10 +126,32 @@ final class Sessions {
                         userSessions.remove(session) && userSessions.isEmpty()
                                 ? null
                                 : userSessions);
-        footprint.add(-Footprint.ofSession(session.metadata()));
+        footprint.addToSessions(-Footprint.ofSession(session.metadata()));
+        withOldAnswers.remove(session);
         session.requests().clear();
         session.recalls().clear();
         clients.add(session.usage().name(), Quota.Resource.SESSIONS, -1);
+    }
+
+    /** Must be called after answers were added to the session. */
+    void noteAnswersOf(Session session) {
+        if (session.requests().hasOldAnswers()) {
+            withOldAnswers.add(session);
+        }
+    }
+
+    Collection<Session> withOldAnswers() {
+        return withOldAnswers;
+    }
+
+    Outcome discardAnswers(Command.DiscardAnswers discard) {
+        Session session = find(discard.session());
+        if (session == null) {
+            return new Outcome.Overtaken();
+        }
+        withOldAnswers.remove(session);
+        session.requests().discardOld(session::hasClaimWithId);
+        return new Outcome.Done();
     }
 
     /** Returns a copy of the user's sessions, oldest first. */

@@ -60,6 +60,9 @@ public record Snapshot(
      */
     public static final int NESTING_FORMAT = 7;
 
+    /** The format that lets the leader discard old answers at the memory limit. */
+    public static final int DISCARDS_FORMAT = 8;
+
     /** The state before the first entry. */
     public static final Snapshot EMPTY = new Snapshot(0, 0, 0, FIRST_FORMAT, List.of(), List.of());
 

@@ -64,7 +64,7 @@ final class StoredIndex {
 
     private void updateCounts(StoredEntry entry, int delta) {
         counts.merge(entry.kind(), delta, Integer::sum);
-        footprint.add(delta * Footprint.ofStored(entry));
+        footprint.addToStored(delta * Footprint.ofStored(entry));
         if (!entry.client().isEmpty()) {
             clients.add(entry.client(), entry.kind().resource(), delta);
         }

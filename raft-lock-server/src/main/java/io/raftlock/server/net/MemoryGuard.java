@@ -6,15 +6,17 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.MemoryUse;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
+import io.raftlock.server.logging.LogThrottle;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -26,13 +28,13 @@ import java.util.function.Consumer;
  */
 final class MemoryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryGuard.class);
-    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** An upper bound on the size of a session, or of one lock in a request, excluding strings. */
     private static final long FIXED_BYTES = 1_024;
 
     private final ReplicatedLog log;
     private final long limitBytes;
+    private final AnswerDiscards discards;
 
     /** The total worst-case growth of all commands admitted since startup. */
     private final AtomicLong admittedBytes = new AtomicLong();
@@ -47,11 +49,12 @@ final class MemoryGuard {
      */
     private volatile long baseBytes;
 
-    private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
+    private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(1));
 
     MemoryGuard(ReplicatedLog log, long limitBytes) {
         this.log = log;
         this.limitBytes = limitBytes;
+        discards = new AnswerDiscards(log, limitBytes);
     }
 
     /**
@@ -60,6 +63,7 @@ final class MemoryGuard {
      */
     void observe(LockStateMachine state) {
         baseBytes = state.footprintBytes() - completedBytes.sum();
+        discards.observe(state);
     }
 
     /**
@@ -69,6 +73,7 @@ final class MemoryGuard {
      * the log, so that a delayed attempt cannot take effect; see {@link Refusals}.
      */
     void offer(Command command, Consumer<Verdict> callback) {
+        discards.proposeIfDue();
         long bytes = maxBytesAdded(command);
         if (bytes == 0) {
             log.offer(command, callback);
@@ -85,7 +90,7 @@ final class MemoryGuard {
         ADMIT,
         /**
          * The client must retry, because whether there is room depends on the commands still in
-         * flight.
+         * flight, or on answers that are about to be discarded.
          */
         RETRY_LATER,
         REFUSE
@@ -102,7 +107,9 @@ final class MemoryGuard {
                 || !(command.request() instanceof Request.TakeUp || state.addsState(command))) {
             return Decision.ADMIT;
         }
-        return state.footprintBytes() < limitBytes ? Decision.RETRY_LATER : Decision.REFUSE;
+        return state.footprintBytes() < limitBytes || discards.isDue()
+                ? Decision.RETRY_LATER
+                : Decision.REFUSE;
     }
 
     private void admit(Command command, long bytes, Consumer<Verdict> callback) {
@@ -130,14 +137,20 @@ final class MemoryGuard {
     }
 
     private void warn() {
-        long nowNanos = System.nanoTime();
-        long dueNanos = nextWarningNanos.get();
-        if (nowNanos - dueNanos >= 0
-                && nextWarningNanos.compareAndSet(dueNanos, nowNanos + WARNING_INTERVAL_NANOS)) {
+        if (warnings.tryAcquire()) {
+            MemoryUse use = log.read(LockStateMachine::memoryUse);
             LOG.warn(
-                    "The state has reached its limit of {} MiB, so new sessions and locks are refused: see \"raft-lock locks\" and \"raft-lock stored\", or give the nodes more heap",
-                    limitBytes >> 20);
+                    "The state has reached its limit of {} MiB, so new sessions and locks are refused. Locks and waiters use {} of it, latches and semaphores {}, sessions {} and stored responses {}: see \"raft-lock locks\", \"stored\" and \"sessions\", or give the nodes more heap",
+                    limitBytes >> 20,
+                    share(use.lockBytes()),
+                    share(use.storedBytes()),
+                    share(use.sessionBytes()),
+                    share(use.answerBytes()));
         }
+    }
+
+    private String share(long bytes) {
+        return Math.round(100.0 * bytes / limitBytes) + "%";
     }
 
     /**

@@ -4,6 +4,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Login;
+import io.raftlock.protocol.RequestIds;
 
 import java.util.HexFormat;
 
@@ -21,7 +22,7 @@ public final class HttpNumbers {
      * The size of the retry window: how many of a session's most recent request ids can be retried.
      * A session has room for four stored responses per id.
      */
-    public static final int WINDOW = 2_000;
+    public static final int WINDOW = RequestIds.WINDOW;
 
     /**
      * The number of holds that fit in a keep-alive response even if every one of them is being
@@ -29,7 +30,7 @@ public final class HttpNumbers {
      */
     public static final int MAX_HOLDS_PER_KEEP_ALIVE = 500;
 
-    private static final int ID_SHIFT = 31;
+    private static final int ID_SHIFT = RequestIds.SHIFT;
     private static final long HASH_MASK = 0x7fff_fffeL;
 
     /** The lower bound of HTTP request numbers. */
@@ -66,7 +67,7 @@ public final class HttpNumbers {
 
     /** Extracts the caller's request id from a request number. */
     public static long id(long number) {
-        return number >> ID_SHIFT;
+        return RequestIds.of(number);
     }
 
     /**

@@ -342,7 +342,7 @@ components:
       type: integer
       minimum: 1
       maximum: 2147483647
-      description: "Increase it for each request of a session, and reuse it for a retry. The last 2,000 can be retried"
+      description: "Increase it for each request of a session, and reuse it for a retry. The last 2,000 can be retried, or the last 100 near the cluster's memory limit"
     Mode: {type: string, enum: [mutex, read, write, semaphore], default: mutex}
     Text: {type: string, maxLength: 1024, description: "At most 1,024 bytes of UTF-8"}
     Cursor: {type: [string, "null"], description: "For the next page; null after the last. Any page can be empty"}

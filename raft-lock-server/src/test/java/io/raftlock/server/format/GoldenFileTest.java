@@ -47,6 +47,11 @@ class GoldenFileTest {
         assertHasItsBytes("snapshot-7", Samples.withNesting());
     }
 
+    @Test
+    void discardedAnswersHaveTheirBytes() throws IOException, DamagedSnapshotException {
+        assertHasItsBytes("snapshot-8", Samples.withDiscardedAnswers());
+    }
+
     private static void assertHasItsBytes(String name, Command command) throws IOException {
         Entry entry = new Entry(1_000, List.of(command));
         byte[] golden = golden(name, EntryCodec.encode(entry));
@@ -92,8 +97,8 @@ class GoldenFileTest {
 
     @Test
     void noFileIsLeftOfAKindThatIsGone() throws IOException {
-        // Beside those of the kinds: seven formats of snapshots, and two files with proxies.
-        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 7L + 2;
+        // Beside those of the kinds: eight formats of snapshots, and two files with proxies.
+        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 8L + 2;
         try (var files = Files.list(DIRECTORY)) {
             assertThat(files.count()).isEqualTo(kinds);
         }

@@ -37,6 +37,7 @@ import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.lock.User;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -164,6 +165,7 @@ final class Samples {
                             "alice", "hung", new Command.ForceRelease(NAME, 0x3003, 5_000, "hung"));
             case SET_KEY_LIMITS_WITH_GRACE ->
                     new Command.SetKeyLimits(new KeyLimits(86_400_000, true, 600_000, 0));
+            case DISCARD_ANSWERS -> new Command.DiscardAnswers(SESSION);
             case ANNOUNCE_CLOCK -> new Command.AnnounceClock(4_000, 1_798_000_000_000L);
             case MALFORMED -> new Command.Malformed();
         };
@@ -261,7 +263,8 @@ final class Samples {
                                         ? List.of(
                                                 new Recall(8, 0x6006, 0, false),
                                                 new Recall(2, 0x2002, 88, true))
-                                        : List.of()),
+                                        : List.of(),
+                                BigInteger.ZERO),
                         new SessionRecord(
                                 other,
                                 new SessionSecret(1, 2),
@@ -448,5 +451,22 @@ final class Samples {
                 Snapshot.NESTING_FORMAT,
                 List.of(),
                 List.of(new LockRecord(CACHED.name(), hold, List.of(nested))));
+    }
+
+    static Snapshot withDiscardedAnswers() {
+        SessionRecord session =
+                new SessionRecord(
+                        SESSION,
+                        new SessionSecret(1, 2),
+                        500,
+                        CLIENT,
+                        0,
+                        0x1002,
+                        0,
+                        0,
+                        List.of(new SessionRecord.Answer(200L << 31, new Outcome.Released())),
+                        List.of(),
+                        BigInteger.valueOf(0x80f6));
+        return new Snapshot(1, 2, 3, Snapshot.DISCARDS_FORMAT, List.of(session), List.of());
     }
 }

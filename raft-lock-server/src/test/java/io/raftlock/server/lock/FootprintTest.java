@@ -29,7 +29,7 @@ class FootprintTest {
 
     static List<String> misestimates(String name) throws Exception {
         Population population = Population.valueOf(name);
-        BulkLog log = population.build(Snapshot.LIFETIMES_FORMAT, COUNT);
+        BulkLog log = population.build(Snapshot.DISCARDS_FORMAT, COUNT);
         long estimate = log.machine().footprintBytes();
         long live = heapOf(log.machine());
         LockStateMachine restarted = BulkLog.load(log.snapshotBytes());

@@ -57,6 +57,7 @@ final class LockCrowds {
                         "",
                         new Command.ForceRelease(new LockName("m301"), 0, 2 * LEASE_MILLIS, "")));
         meter.apply("announce the clock", DONE, new Command.AnnounceClock(0, 1));
+        meter.apply("discard answers", DONE, new Command.DiscardAnswers(crowd));
         meter.read("snapshot", LockStateMachine::snapshot);
         // It copies one reference for every 64 locks.
         meter.allowOnePass("snapshot");

@@ -11,6 +11,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
+import io.raftlock.protocol.RequestIds;
 import io.raftlock.protocol.SessionId;
 
 import java.util.List;
@@ -56,6 +57,7 @@ enum Population {
     RESIZED_SEMAPHORES,
     SESSIONS,
     SESSIONS_OF_DISTINCT_CLIENTS,
+    DISCARDED_ANSWERS,
     UNACKNOWLEDGED_ANSWERS;
 
     static final int SET_SIZE = 32;
@@ -218,6 +220,24 @@ enum Population {
                             };
                     case SESSIONS_OF_DISTINCT_CLIENTS ->
                             () -> log.openAll(count, at -> "client-" + at);
+                    case DISCARDED_ANSWERS ->
+                            () -> {
+                                for (SessionId session : log.openAll(count / 100, at -> "client")) {
+                                    log.applyAll(
+                                            RequestIds.WINDOW / 10,
+                                            at ->
+                                                    Command.of(
+                                                            new Request.CancelAcquire(
+                                                                    session,
+                                                                    (10L * at + 1)
+                                                                            << RequestIds.SHIFT,
+                                                                    0,
+                                                                    0)));
+                                    if (format >= Snapshot.DISCARDS_FORMAT) {
+                                        log.apply(new Command.DiscardAnswers(session));
+                                    }
+                                }
+                            };
                     case UNACKNOWLEDGED_ANSWERS ->
                             () -> {
                                 List<SessionId> sessions = log.openAll(count / 500, at -> "client");

@@ -28,7 +28,7 @@ final class WorkMeter {
     private final int size;
     private final Map<String, Cost> costs = new LinkedHashMap<>();
     private final Set<Command.Kind> kinds = EnumSet.noneOf(Command.Kind.class);
-    private BulkLog log = new BulkLog(Snapshot.NESTING_FORMAT, Capacity.STANDARD);
+    private BulkLog log = new BulkLog(Snapshot.DISCARDS_FORMAT, Capacity.STANDARD);
 
     WorkMeter(int size) {
         this.size = size;

@@ -247,7 +247,7 @@ final class Model {
                     once(at, command.request(), ((Command.Numbered) command).extras());
             case SET_KEY_LIMITS, SET_KEY_LIMITS_WITH_GRACE, ANNOUNCE_CLOCK -> new Outcome.Done();
             case ATTRIBUTED -> outcomeOf(at, ((Command.Attributed) command).command());
-            case FORCE_DELETE, RESTART_GRACE, SET_QUOTA_OF_STORED ->
+            case FORCE_DELETE, RESTART_GRACE, SET_QUOTA_OF_STORED, DISCARD_ANSWERS ->
                     throw new IllegalArgumentException("the simulation does not make " + command);
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
                     recalls.force((Command.ForceRelease) command, clockMillis);

@@ -14,6 +14,7 @@ import com.google.protobuf.Message;
 import io.raftlock.server.format.DamagedSnapshotException;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.format.FutureFormatException;
+import io.raftlock.server.logging.LogThrottle;
 import io.raftlock.server.raft.storage.DiskFault;
 import io.raftlock.server.raft.storage.SnapshotFile;
 
@@ -58,7 +59,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
 
     private final Path draftDirectory;
 
-    private long lastLogNanos = System.nanoTime() - LOG_INTERVAL.toNanos();
+    private final LogThrottle warnings = new LogThrottle(LOG_INTERVAL);
 
     /** The transfer that was started last, if any. */
     private volatile @Nullable CheckedCopier latestCopier;
@@ -124,11 +125,9 @@ class CheckedSnapshots extends LocalSnapshotStorage {
      * makes a snapshot look damaged.
      */
     private void logFailure(Exception failure) {
-        long now = System.nanoTime();
-        if (now - lastLogNanos < LOG_INTERVAL.toNanos()) {
+        if (!warnings.tryAcquire()) {
             return;
         }
-        lastLogNanos = now;
         if (failure instanceof DamagedSnapshotException
                 && DiskFault.seenOn(draftDirectory) == null) {
             LOG.error(

@@ -3,10 +3,12 @@ package io.raftlock.server.raft.membership;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.logging.LogThrottle;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +28,6 @@ import java.util.function.LongSupplier;
  */
 public final class GraceKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(GraceKeeper.class);
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final MemberRegistry registry;
     private final ReplicatedLog log;
@@ -36,7 +37,7 @@ public final class GraceKeeper {
     // Guarded by this.
     private boolean hasSeenPredecessor;
     private long lastContactNanos;
-    private long lastLogNanos = System.nanoTime() - LOG_INTERVAL_NANOS;
+    private final LogThrottle warnings = new LogThrottle(Duration.ofSeconds(10));
 
     /**
      * Creates a keeper that listens to the registry for nodes of the predecessor.
@@ -119,8 +120,7 @@ public final class GraceKeeper {
     }
 
     private synchronized void warnAboutPredecessor(String nodeId) {
-        if (System.nanoTime() - lastLogNanos >= LOG_INTERVAL_NANOS) {
-            lastLogNanos = System.nanoTime();
+        if (warnings.tryAcquire()) {
             LOG.warn(
                     "The grace period starts again, because node {} is still running with the data"
                             + " of another cluster: stop it, and start it with an empty data"

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Membership;
+import io.raftlock.server.logging.LogThrottle;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.membership.Enrollment.State;
 import io.raftlock.server.raft.transport.Introductions;
@@ -14,10 +15,9 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -37,7 +37,6 @@ public final class MemberRegistry implements Introductions {
     private static final long SAVED_VERSION = 1;
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberRegistry.class);
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Where the enrollment is saved. */
     interface Disk {
@@ -50,7 +49,7 @@ public final class MemberRegistry implements Introductions {
     private final boolean mayBootstrap;
     private final Disk enrollmentStore;
     private final Runnable onRemoved;
-    private final AtomicLong lastLogNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
+    private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(1));
 
     /**
      * Written under this object's lock. Readers do not need the lock, which is held during disk
@@ -425,11 +424,7 @@ public final class MemberRegistry implements Introductions {
     }
 
     private String logRefusal(String refusal) {
-        long nanos = System.nanoTime();
-        long previousLogNanos = lastLogNanos.get();
-        if (enrollment.isMember()
-                && nanos - previousLogNanos >= LOG_INTERVAL_NANOS
-                && lastLogNanos.compareAndSet(previousLogNanos, nanos)) {
+        if (enrollment.isMember() && warnings.tryAcquire()) {
             LOG.warn("Messages of a node are ignored: {}", refusal);
         }
         return refusal;

@@ -2,24 +2,24 @@ package io.raftlock.server.raft.transport;
 
 import com.google.protobuf.Message;
 
+import io.raftlock.server.logging.LogThrottle;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** Accepts requests only from the cluster's members. Thread-safe. */
 final class SenderFilter {
     private static final Logger LOG = LoggerFactory.getLogger(SenderFilter.class);
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Accepts requests from all nodes. */
     static final SenderFilter ACCEPT_ALL = new SenderFilter(Set::of);
 
     private final Supplier<Set<String>> members;
-    private final AtomicLong lastLogNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
+    private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(1));
 
     /**
      * Creates a filter.
@@ -42,10 +42,7 @@ final class SenderFilter {
     }
 
     private void logRefusal(String sender) {
-        long now = System.nanoTime();
-        long previousLogNanos = lastLogNanos.get();
-        if (now - previousLogNanos >= LOG_INTERVAL_NANOS
-                && lastLogNanos.compareAndSet(previousLogNanos, now)) {
+        if (warnings.tryAcquire()) {
             LOG.warn(
                     "Requests from {} are refused, as it is not a member: it belongs to"
                             + " another cluster with the same name, which has this node's"

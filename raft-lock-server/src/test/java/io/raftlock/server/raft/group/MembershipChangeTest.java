@@ -9,19 +9,24 @@ import io.raftlock.protocol.SessionId;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.storage.OfflineDirectory;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -122,6 +127,54 @@ class MembershipChangeTest {
             group.awaitEqualStates();
             group.makeLeader("n4");
             assertThat(group.perform(TestGroup.acquire(session, 1, "a"))).isEqualTo(granted);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1L << 31, 1L << 32})
+    void aClusterGrowsAndRestartsWhileItsLogIndexOutgrowsAnInt(long boundary) throws Exception {
+        try (TestGroup group = new TestGroup(root, 2)) {
+            group.spares.add("n2");
+            group.start("n1");
+            group.perform(new Command.RaiseFormat(Formats.NEWEST));
+            TestGroup.await(() -> membership(group).isKnown(), "the membership is known");
+            SessionId session = group.openSession();
+            group.halt("n1");
+            try (OfflineDirectory disk =
+                    OfflineDirectory.open(group.data("n1"), group.cluster, "n1")) {
+                disk.skipTo(boundary - 40, disk.read(), group.members.get(0));
+            }
+            group.start("n1");
+            startEmpty(group, "n2");
+            MembershipChange add = new MembershipChange.Add(addresses(group, "n2"));
+            TestGroup.await(
+                    () -> change(group, add) instanceof Response.ChangeAccepted, "n2 is added");
+            awaitVoters(group, "n1", "n2");
+
+            List<Long> tokens = new ArrayList<>();
+            for (int number = 1; number <= 100; number++) {
+                tokens.add(
+                        ((Outcome.Granted)
+                                        group.perform(
+                                                TestGroup.acquire(session, number, "a" + number)))
+                                .token());
+                if (number % 20 == 0) {
+                    // n1 truncates its log across the boundary, and n2 replays it.
+                    assertThat(group.takeSnapshot("n1")).isTrue();
+                }
+                if (number == 80) {
+                    group.haltAll();
+                    group.startAll();
+                    group.makeLeader("n2");
+                }
+            }
+
+            group.awaitEqualStates();
+            assertThat(group.leader().<Integer>read(LockStateMachine::holdCount)).isEqualTo(100);
+            assertThat(tokens).isSorted().doesNotHaveDuplicates();
+            assertThat(LogPosition.of(boundary, 0).value())
+                    .isBetween(tokens.get(0), tokens.get(50));
+            assertThat(group.fatal).isEmpty();
         }
     }
 
