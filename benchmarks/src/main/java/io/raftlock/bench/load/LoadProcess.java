@@ -68,6 +68,10 @@ public final class LoadProcess implements AutoCloseable {
         await(READY, longest);
     }
 
+    public long pid() {
+        return process.pid();
+    }
+
     /** Tells it what to measure. */
     public void tell(String line) throws IOException {
         process.outputWriter(StandardCharsets.UTF_8).append(line).append('\n').flush();

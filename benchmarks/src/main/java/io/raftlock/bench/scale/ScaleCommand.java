@@ -1,5 +1,6 @@
 package io.raftlock.bench.scale;
 
+import io.raftlock.bench.age.AgeCommand;
 import io.raftlock.bench.scale.GrowthScenario.Kind;
 import io.raftlock.bench.server.Servers;
 
@@ -18,6 +19,7 @@ import java.util.concurrent.Callable;
 /** The {@code scale} command. */
 @Command(
         name = "scale",
+        subcommands = AgeCommand.class,
         mixinStandardHelpOptions = true,
         description = {
             "Fills its own clusters with sessions, held locks, waiters for one lock and"

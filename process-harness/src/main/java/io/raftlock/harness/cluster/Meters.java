@@ -24,7 +24,8 @@ public record Meters(Map<String, Double> values) {
         return AdminPage.read(address, "/metrics").map(Meters::parse);
     }
 
-    static Meters parse(String text) {
+    /** Parses the body of {@code /metrics}. */
+    public static Meters parse(String text) {
         Map<String, Double> values = new TreeMap<>();
         text.lines()
                 .filter(line -> !line.startsWith("#") && line.contains(" "))

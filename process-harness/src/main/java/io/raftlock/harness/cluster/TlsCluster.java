@@ -1,6 +1,11 @@
 package io.raftlock.harness.cluster;
 
 import io.raftlock.harness.host.Programs;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.tls.PeerTrust;
+import io.raftlock.tls.PemFile;
+import io.raftlock.tls.TlsClient;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +20,7 @@ public final class TlsCluster implements AutoCloseable {
 
     private final ProcessCluster cluster;
     private final Path files;
+    private final String secret = UUID.randomUUID().toString();
 
     /** Starts nothing yet. What the folder had is deleted. */
     public TlsCluster(Path folder, int size, List<String> jvmFlags) {
@@ -24,7 +30,7 @@ public final class TlsCluster implements AutoCloseable {
                         folder,
                         size,
                         List.of(
-                                "admin-secret: " + UUID.randomUUID(),
+                                "admin-secret: " + secret,
                                 "tls: {certificate: ../tls/node.pem, key: ../tls/node.key, authority: ../tls/ca.pem}"),
                         jvmFlags);
     }
@@ -50,6 +56,11 @@ public final class TlsCluster implements AutoCloseable {
         command("status", "--wait", "150s");
     }
 
+    /** Replaces the nodes' certificate and key. */
+    public void renewCertificate() {
+        run(Stream.of("certs", "--out", files.toString(), "node=" + NodeSpec.HOST));
+    }
+
     /** Runs a command as an administrator, and returns the last line that it has printed. */
     public String command(String... words) {
         String config = nodes().get(0).spec().configFile().toString();
@@ -65,6 +76,17 @@ public final class TlsCluster implements AutoCloseable {
         command.addAll(List.of("-jar", Distribution.find().jar().toString()));
         words.forEach(command::add);
         return Programs.check(BOUND, command, "");
+    }
+
+    /** Returns the TLS settings of a client without a certificate. */
+    public TlsClient tls() {
+        return new TlsClient(PeerTrust.of(new PemFile(file("ca.pem")).certificates()), null);
+    }
+
+    /** Asks the leader to hand over to this node, and returns its response. */
+    public Response transferTo(NodeProcess node) {
+        return new ClusterOperator(List.of(endpoints()), secret, tls())
+                .askLeader(new Request.TransferLeadership(secret, node.spec().id()));
     }
 
     /** Returns one of ca.pem, client.pem and client.key. */

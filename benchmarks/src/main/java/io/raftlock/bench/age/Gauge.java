@@ -1,0 +1,25 @@
+package io.raftlock.bench.age;
+
+/** What is measured, and how far it may rise. */
+enum Gauge {
+    HEAP("live heap, MiB", 64, 4),
+    RSS("RSS, MiB", 640, 64),
+    DESCRIPTORS("file descriptors", 300, 16),
+    THREADS("threads", 150, 8),
+    DISK("data directory, MiB", 256, 32),
+    LATENCY("median acquire and release, ms", 500, 25);
+
+    final String title;
+
+    /** The bound on every sample. */
+    final int ceiling;
+
+    /** The bound on {@link Series#growth}. */
+    final int maxGrowth;
+
+    Gauge(String title, int ceiling, int maxGrowth) {
+        this.title = title;
+        this.ceiling = ceiling;
+        this.maxGrowth = maxGrowth;
+    }
+}
