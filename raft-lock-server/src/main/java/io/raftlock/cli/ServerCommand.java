@@ -114,6 +114,7 @@ final class ServerCommand implements Callable<Integer> {
             throw loader.withSource(invalid);
         }
         nodeConfig.server().warnings().forEach(report);
+        Preflight.sentinelWarning(nodeConfig).ifPresent(report);
         nodeConfig.server().tls().stream()
                 .flatMap(tls -> NodeTls.expiryWarnings(tls).stream())
                 .map(CertificateStatus::withRemedy)
@@ -150,6 +151,7 @@ final class ServerCommand implements Callable<Integer> {
         NodeConfig nodeConfig = loader.node();
         try {
             Preflight.check(nodeConfig);
+            Preflight.sentinelWarning(nodeConfig).ifPresent(LOG::warn);
         } catch (ConfigException invalid) {
             throw loader.withSource(invalid);
         }

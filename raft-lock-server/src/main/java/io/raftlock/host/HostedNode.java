@@ -76,6 +76,7 @@ public final class HostedNode {
             throws Exception {
         NodeConfig config = readConfig(options);
         Preflight.check(config);
+        Preflight.sentinelWarning(config).ifPresent(LOG::warn);
         HostedNode node = new HostedNode(config, isTemporary, onFailure);
         node.start();
         return node;

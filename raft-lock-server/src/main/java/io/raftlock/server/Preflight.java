@@ -11,6 +11,8 @@ import io.raftlock.server.raft.storage.DataDirectory;
 import io.raftlock.server.raft.storage.DataFiles;
 import io.raftlock.server.raft.storage.Disks;
 import io.raftlock.server.tls.NodeTls;
+import io.raftlock.server.tls.PeerCertificate;
+import io.raftlock.tls.PemFile;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -56,6 +58,31 @@ public final class Preflight {
                 DataDirectory.membership(
                         config.dataDir(), config.cluster(), config.nodeId(), Function.identity());
         Engine.prepareStorage(config.dataDir());
+    }
+
+    /**
+     * Returns a warning if Sentinel clients cannot verify the address that they are given. It is no
+     * error, because other Redis clients are unaffected. Requires that the TLS files have passed a
+     * check.
+     */
+    public static Optional<String> sentinelWarning(NodeConfig config) {
+        return config.server()
+                .tls()
+                .flatMap(
+                        tls ->
+                                config.advertisedRedisAddress()
+                                        .map(HostPort::host)
+                                        .filter(
+                                                host ->
+                                                        !PeerCertificate.isFor(
+                                                                new PemFile(tls.certificate())
+                                                                        .certificates()
+                                                                        .get(0),
+                                                                host)))
+                .map(
+                        host ->
+                                "the certificate is not for %s, where Sentinel clients are sent: add that host to it, or set redis.advertised-address to a host that it has"
+                                        .formatted(host));
     }
 
     private static void checkResources(NodeConfig nodeConfig, boolean requiresFreePorts) {

@@ -142,7 +142,10 @@ final class Acquisition {
                             if (!gateway.leaderExpiresAcquires() || hasEnded || !isRetryExpected) {
                                 return settleAndConfirm(isHeld);
                             }
-                            gateway.reportCallerLeft(call.caller(), session, number.value());
+                            // A caller that gets STILL_WAITING has been promised its place.
+                            if (call.disconnected().isDone()) {
+                                gateway.reportCallerLeft(call.caller(), session, number.value());
+                            }
                             return CompletableFuture.completedFuture(Optional.empty());
                         });
     }

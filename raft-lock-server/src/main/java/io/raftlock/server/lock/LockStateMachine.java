@@ -407,6 +407,11 @@ public final class LockStateMachine {
         return sessions.size();
     }
 
+    /** Returns how many sessions the nodes have opened for callers of their Redis ports. */
+    public int redisSessionCount() {
+        return sessions.redisSessionCount();
+    }
+
     /** Returns the number of held locks. A lock with several holds counts once. */
     public int holdCount() {
         return locks.heldCount();

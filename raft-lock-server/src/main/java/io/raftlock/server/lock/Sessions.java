@@ -167,6 +167,10 @@ final class Sessions {
         return byRedisUser.getOrDefault(client, Set.of());
     }
 
+    int redisSessionCount() {
+        return byRedisUser.values().stream().mapToInt(Set::size).sum();
+    }
+
     Collection<Session> all() {
         return byId.values();
     }

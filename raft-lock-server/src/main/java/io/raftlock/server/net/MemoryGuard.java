@@ -5,6 +5,7 @@ import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.MemoryUse;
 import io.raftlock.server.lock.Outcome;
@@ -31,6 +32,12 @@ final class MemoryGuard {
 
     /** An upper bound on the size of a session, or of one lock in a request, excluding strings. */
     private static final long FIXED_BYTES = 1_024;
+
+    /**
+     * Redis sessions may always use this fraction of the limit. A key outlives its session, so its
+     * holder can need a new one to extend or release it.
+     */
+    private static final int LIMIT_PER_REDIS_RESERVE = 32;
 
     private final ReplicatedLog log;
     private final long limitBytes;
@@ -106,6 +113,15 @@ final class MemoryGuard {
         if (hasRoom()
                 || !(command.request() instanceof Request.TakeUp || state.addsState(command))) {
             return Decision.ADMIT;
+        }
+        if (command instanceof Command.OpenSession open
+                && open.metadata().name().equals(KeyLimits.CLIENT_NAME)) {
+            long reserveBytes =
+                    limitBytes / LIMIT_PER_REDIS_RESERVE - state.redisSessionCount() * FIXED_BYTES;
+            if (reserveBytes > 0) {
+                long inFlightBytes = admittedBytes.get() - completedBytes.sum();
+                return inFlightBytes < reserveBytes ? Decision.ADMIT : Decision.RETRY_LATER;
+            }
         }
         return state.footprintBytes() < limitBytes || discards.isDue()
                 ? Decision.RETRY_LATER

@@ -29,7 +29,7 @@ final class Backlog {
                                     .formatted(
                                             MAX_COMMANDS_PER_CONNECTION,
                                             MAX_BYTES_PER_CONNECTION >> 20));
-    private static final Reply NODE_FULL =
+    private static final Reply.Failure NODE_FULL =
             new Reply.Failure(
                     "TRYAGAIN the pipelines of all clients together exceed this node's limit, so this command was not run: try again, with pipelines of up to 100 commands");
 
@@ -43,6 +43,30 @@ final class Backlog {
     final class Share {
         private int commands;
         private int bytes;
+        private long planBytes;
+
+        /** Whether the next command may be parsed before earlier ones have been answered. */
+        boolean hasRoomForPlans() {
+            return planBytes < RESERVED_BYTES;
+        }
+
+        /**
+         * Counts the plan of a parsed command, which can be far larger than the command.
+         *
+         * @throws Refusal if there is no room for it
+         */
+        void addPlan(long size) {
+            if (size > RESERVED_BYTES && totalBytes + size > MAX_BYTES) {
+                throw new Refusal(NODE_FULL.line());
+            }
+            planBytes += size;
+            totalBytes += size;
+        }
+
+        void removePlan(long size) {
+            planBytes -= size;
+            totalBytes -= size;
+        }
 
         /** Counts a command and returns null, or returns the error if there is no room for it. */
         @Nullable Reply add(int size) {

@@ -4,6 +4,7 @@ import static io.raftlock.protocol.KeyTransaction.NO_EXPIRY;
 import static io.raftlock.protocol.KeyTransaction.NO_VALUE;
 
 import io.raftlock.protocol.Bytes;
+import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.KeyTransaction.Action;
 import io.raftlock.protocol.KeyTransaction.Change;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * One execution path through a command or script: what it assumes about the keys, and what it would
@@ -32,8 +34,8 @@ import java.util.Map;
  */
 final class Branch {
     // The results of TTL and PTTL for a missing key, and for a key without an expiry.
-    private static final long NO_KEY = -2;
-    private static final long PERSISTENT = -1;
+    static final long NO_KEY = -2;
+    static final long PERSISTENT = -1;
 
     private final PlanContext context;
     private final List<Guard> alternatives = new ArrayList<>(2);
@@ -125,6 +127,17 @@ final class Branch {
         return millis > 1 && assume(new Test(key, Check.TTL_BELOW, NO_VALUE, millis));
     }
 
+    /** Returns a test whose result only the reply depends on, so that it needs no branch. */
+    Predicate<KeyResult> forReply(int key, Check check, long millis) {
+        Test test = new Test(key, check, NO_VALUE, millis);
+        Boolean impliedResult = context.impliedResult(test, assumptions);
+        if (impliedResult != null) {
+            return result -> impliedResult;
+        }
+        long bit = context.bitOf(test);
+        return result -> (result.trueTests() & bit) != 0;
+    }
+
     /** Returns the test's result in this branch, forking an alternative if it is undecided. */
     private boolean assume(Test test) {
         Boolean impliedResult = context.impliedResult(test, assumptions);
@@ -191,6 +204,13 @@ final class Branch {
                 (change.millis() == NO_EXPIRY
                         ? PERSISTENT
                         : new Ttl(key, 0, unitMillis).resolve(change.millis()));
+    }
+
+    /** Like {@link #ttl}, for a result that is only returned to the client. */
+    Object ttlForReply(int key, long unitMillis) {
+        return changes[key] == null
+                ? new LuaValues.StoredTtl(new Ttl(key, 0, unitMillis))
+                : ttl(key, unitMillis);
     }
 
     /** Sets a key's value and expiry. The name must be known to be free or a Redis key. */

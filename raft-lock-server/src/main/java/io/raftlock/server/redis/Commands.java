@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Parses one connection's commands into tasks, and holds the connection's settings. */
 final class Commands {
@@ -40,6 +41,14 @@ final class Commands {
                     "# Cluster",
                     "cluster_enabled:0",
                     "");
+
+    /** A master with a replication offset of 0 and no replicas. */
+    private static final Reply ROLE =
+            new Reply.Array(
+                    List.of(
+                            new Reply.Bulk("master"),
+                            new Reply.Int(0),
+                            new Reply.Array(List.of())));
 
     private static final Set<String> COMMANDS_ENDING_MULTI = Set.of("EXEC", "DISCARD", "QUIT");
 
@@ -97,9 +106,11 @@ final class Commands {
         return sentinel.switchMessage(master);
     }
 
-    /** Records that a command was too large to read, which aborts an open transaction. */
-    void recordOversizedCommand() {
-        multi.recordOversizedCommand();
+    /**
+     * Records that a command was refused before it was parsed, which aborts an open transaction.
+     */
+    void recordUnparsedCommand() {
+        multi.recordUnparsedCommand();
     }
 
     boolean hasQuit() {
@@ -115,6 +126,33 @@ final class Commands {
         if (latestAcquire != null) {
             latestAcquire.abandon();
         }
+    }
+
+    /**
+     * Returns the parser's task. Scripts are evaluated on this node, so a command with one is not
+     * even parsed until the leader has accepted the caller.
+     */
+    Task onceAuthenticated(String command, Supplier<Task> parser) {
+        if (isAuthenticated
+                || !(Scripts.isEvalCommand(Words.upper(command))
+                        || command.equalsIgnoreCase("SCRIPT"))) {
+            return parser.get();
+        }
+        return Task.exclusive(
+                        () ->
+                                shared.upstreams()
+                                        .of(caller)
+                                        .authenticate()
+                                        .thenCompose(
+                                                accepted -> {
+                                                    markAuthenticated();
+                                                    return parser.get().work().get();
+                                                }))
+                .withRefusalReply(
+                        refusal -> {
+                            recordUnparsedCommand();
+                            return refusal.reply();
+                        });
     }
 
     /**
@@ -146,8 +184,8 @@ final class Commands {
                 yield runAndReplyOk(multi::reset);
             }
             case "SENTINEL" -> sentinel.command(words);
-            case "SUBSCRIBE" -> sentinel.subscribe(words, events::onSubscribed);
-            case "UNSUBSCRIBE" -> sentinel.unsubscribe(words);
+            case "SUBSCRIBE", "PSUBSCRIBE" -> sentinel.subscribe(words, events::onSubscribed);
+            case "UNSUBSCRIBE", "PUNSUBSCRIBE" -> sentinel.unsubscribe(words);
             case "SCRIPT" -> Task.done(shared.scripts().handleScriptCommand(words));
             case "RAFTLOCK.TOKEN" -> token(words);
             case "RAFTLOCK.ACQUIRE" -> acquire(new QueuedAcquire(shared.upstreams(), names, words));
@@ -161,6 +199,7 @@ final class Commands {
             case "SELECT" -> select(words);
             case "CLIENT" -> Task.done(client(words));
             case "INFO" -> Task.done(new Reply.Bulk(INFO));
+            case "ROLE" -> Task.done(ROLE);
             case "QUIT" -> Task.exclusive(this::quit);
             case "CLUSTER", "READONLY", "ASKING" ->
                     throw new Refusal(
@@ -216,7 +255,9 @@ final class Commands {
                                         result -> {
                                             markAuthenticated();
                                             return plan.reply(result);
-                                        }));
+                                        }),
+                Refusal::reply,
+                plan.bytes());
     }
 
     private void markAuthenticated() {

@@ -85,6 +85,15 @@ final class KeyCalls {
                 "SET without a condition is not a lock, and raft-lock is not a cache: use SET key value NX PX milliseconds");
     }
 
+    /** Like {@link #run}, for a command outside a script, whose result nothing computes with. */
+    Object runForReply() {
+        return switch (command) {
+            case "TTL" -> branch.ttlForReply(singleKey(), SECOND_MILLIS);
+            case "PTTL" -> branch.ttlForReply(singleKey(), 1);
+            default -> run();
+        };
+    }
+
     Object run() {
         branch.spendSteps(arguments.size());
         return switch (command) {

@@ -98,6 +98,12 @@ final class LuaValues {
         }
     }
 
+    /**
+     * The result of TTL or PTTL for a key that may be missing or have no expiry. Scripts never see
+     * it.
+     */
+    record StoredTtl(Ttl ifExpiring) {}
+
     /** The fencing token of a key. */
     record Token(int key) {}
 

@@ -91,8 +91,10 @@ final class Multi {
         queuedCommands = new ArrayList<>();
     }
 
-    /** Records that a command was too large to read, which aborts an open transaction. */
-    void recordOversizedCommand() {
+    /**
+     * Records that a command was refused before it was parsed, which aborts an open transaction.
+     */
+    void recordUnparsedCommand() {
         hasRefusedCommand |= isOpen();
     }
 
@@ -171,7 +173,7 @@ final class Multi {
     private Function<Branch, Object> evaluator(List<String> words) {
         return Scripts.isEvalCommand(Words.upper(words.get(0)))
                 ? scripts.evaluator(words)
-                : branch -> new KeyCalls(branch, words).run();
+                : branch -> new KeyCalls(branch, words).runForReply();
     }
 
     private boolean areWatchedKeysUnchanged(Branch branch) {

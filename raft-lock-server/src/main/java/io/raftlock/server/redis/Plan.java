@@ -3,6 +3,7 @@ package io.raftlock.server.redis;
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.KeyTransaction.Change;
+import io.raftlock.protocol.KeyTransaction.Check;
 import io.raftlock.protocol.KeyTransaction.Guard;
 import io.raftlock.protocol.KeyTransaction.Step;
 
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A command or script compiled to one transaction, with a reply for each execution path ({@link
@@ -31,6 +33,10 @@ final class Plan {
     private static final int MAX_REPLY_DEPTH = 4;
     private static final int MAX_REPLY_ELEMENTS = 64;
 
+    // The heap that a branch takes, and each element of its reply.
+    private static final int OUTCOME_BYTES = 64;
+    private static final int ELEMENT_BYTES = 80;
+
     private interface ReplyBuilder extends Function<KeyResult, Reply> {}
 
     /** The test results that select a branch, and the builder of that branch's reply. */
@@ -41,6 +47,7 @@ final class Plan {
     private final KeyTransaction transaction;
     private boolean readsValues;
     private int replyElements;
+    private long replyBytes;
 
     /**
      * Explores all branches.
@@ -75,7 +82,7 @@ final class Plan {
     }
 
     static Plan ofCommand(KeyNames names, List<String> words) {
-        return new Plan(names, branch -> new KeyCalls(branch, words).run());
+        return new Plan(names, branch -> new KeyCalls(branch, words).runForReply());
     }
 
     /**
@@ -98,16 +105,12 @@ final class Plan {
 
     /** Converts a result to a reply, following Redis's rules for script results. */
     private ReplyBuilder replyBuilder(Branch branch, Object value, int depth) {
+        replyBytes += ELEMENT_BYTES + textLength(value);
         if (value instanceof LuaValues.StoredValue stored) {
-            int key = stored.key();
-            if (!branch.existed(key)) {
-                return result -> Reply.NIL;
-            }
-            if (!branch.wasKey(key)) {
-                return result -> new Reply.Bulk(HELD_BY_OTHER);
-            }
-            readsValues = true;
-            return result -> new Reply.Bulk(Words.fromBytes(result.keys().get(key).value()));
+            return valueBuilder(branch, stored.key());
+        }
+        if (value instanceof LuaValues.StoredTtl stored) {
+            return ttlBuilder(branch, stored.ifExpiring());
         }
         if (value instanceof LuaValues.Ttl ttl) {
             return result -> new Reply.Int(ttl.resolve(result.keys().get(ttl.key()).ttlMillis()));
@@ -131,6 +134,42 @@ final class Plan {
         return result -> constant;
     }
 
+    private static int textLength(Object value) {
+        if (value instanceof LuaValues.Status status) {
+            return status.line.length();
+        }
+        return value instanceof String text ? text.length() : 0;
+    }
+
+    private ReplyBuilder valueBuilder(Branch branch, int key) {
+        Predicate<KeyResult> exists = branch.forReply(key, Check.EXISTS, 0);
+        Predicate<KeyResult> isKey = branch.forReply(key, Check.IS_KEY, 0);
+        readsValues = true;
+        return result -> {
+            if (!exists.test(result)) {
+                return Reply.NIL;
+            }
+            return new Reply.Bulk(
+                    isKey.test(result)
+                            ? Words.fromBytes(result.keys().get(key).value())
+                            : HELD_BY_OTHER);
+        };
+    }
+
+    private static ReplyBuilder ttlBuilder(Branch branch, LuaValues.Ttl ttl) {
+        Predicate<KeyResult> exists = branch.forReply(ttl.key(), Check.EXISTS, 0);
+        Predicate<KeyResult> expires = branch.forReply(ttl.key(), Check.TTL_BELOW, Long.MAX_VALUE);
+        return result -> {
+            if (!exists.test(result)) {
+                return new Reply.Int(Branch.NO_KEY);
+            }
+            return new Reply.Int(
+                    expires.test(result)
+                            ? ttl.resolve(result.keys().get(ttl.key()).ttlMillis())
+                            : Branch.PERSISTENT);
+        };
+    }
+
     private static Reply tokenOf(KeyResult.Key key) {
         return key.token() == 0 ? Reply.NIL : new Reply.Int(key.token());
     }
@@ -151,6 +190,11 @@ final class Plan {
             return Reply.NIL;
         }
         throw new UnsupportedScript("returns a function or a part of a value");
+    }
+
+    /** Returns the estimated heap usage of the replies that were prepared for all branches. */
+    long bytes() {
+        return (long) outcomes.size() * OUTCOME_BYTES + replyBytes;
     }
 
     KeyTransaction transaction() {

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Runs one connection's commands, and replies in order. A command starts once all earlier commands
@@ -60,6 +61,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private static final class Slot {
         final RespDecoder.@Nullable Command command;
         final int size;
+        long planBytes;
         int count = 1;
         @Nullable Task task;
         @Nullable Reply reply;
@@ -248,6 +250,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                         PIPELINE_WINDOW - (unansweredSlots.size() - unstartedSlots.size()));
         Set<LockName> blockedKeys = new HashSet<>(keysInUse);
         for (Slot next : firstUnstarted(room)) {
+            if (next.task == null && !backlog.hasRoomForPlans()) {
+                return;
+            }
             if (next.task == null && System.nanoTime() - sliceEndNanos > 0) {
                 hasYielded = true;
                 Future<?> unused =
@@ -290,14 +295,29 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
 
     private Task parse(Slot slot) {
         if (slot.command == null || slot.command.words().isEmpty()) {
-            commands.recordOversizedCommand();
+            commands.recordUnparsedCommand();
             return Task.failed(Refusal.byPolicy(TOO_LARGE));
         }
+        List<String> words = slot.command.words();
+        return commands.onceAuthenticated(words.get(0), () -> parseAndCount(slot, words));
+    }
+
+    private Task parseAndCount(Slot slot, List<String> words) {
+        Function<Refusal, Reply> refusalReply = Refusal::reply;
         try {
-            return commands.parse(slot.command.words());
+            Task task = commands.parse(words);
+            refusalReply = task.refusalReply();
+            backlog.addPlan(task.planBytes());
+            slot.planBytes = task.planBytes();
+            return task;
         } catch (RuntimeException failure) {
-            return Task.failed(failure);
+            return Task.failed(failure).withRefusalReply(refusalReply);
         }
+    }
+
+    private void release(Slot slot) {
+        backlog.remove(slot.size);
+        backlog.removePlan(slot.planBytes);
     }
 
     private void start(Slot slot, Task task) {
@@ -359,7 +379,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         boolean isLast = false;
         while (!isLast && next != null && (next.reply != null || next.isLast)) {
             unansweredSlots.remove();
-            backlog.remove(next.size);
+            release(next);
             isLast = next.isLast;
             write(next, out);
             next = unansweredSlots.peek();
@@ -397,7 +417,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private void discardRemaining() {
         isEnding = true;
         unstartedSlots.clear();
-        unansweredSlots.forEach(slot -> backlog.remove(slot.size));
+        unansweredSlots.forEach(this::release);
         unansweredSlots.clear();
         commands.abandonWaits();
     }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -31,6 +32,7 @@ final class Sentinel {
 
     private final Service service;
     private final Set<String> channels = new LinkedHashSet<>();
+    private final Set<String> patterns = new LinkedHashSet<>();
 
     /** The master address last known to this connection. */
     private @Nullable HostPort lastReportedMaster;
@@ -40,7 +42,7 @@ final class Sentinel {
     }
 
     boolean isSubscribed() {
-        return !channels.isEmpty();
+        return !channels.isEmpty() || !patterns.isEmpty();
     }
 
     Task command(List<String> words) {
@@ -97,12 +99,19 @@ final class Sentinel {
         return new Reply.Pairs(fields);
     }
 
-    /** Handles SUBSCRIBE. Only Sentinel event channels exist; their names start with + or -. */
+    /**
+     * Handles SUBSCRIBE and PSUBSCRIBE. Only Sentinel event channels exist; their names start with
+     * + or -. The only wildcard is a final asterisk.
+     */
     Task subscribe(List<String> words, Runnable onSubscribed) {
         Words.requireCount(words, 2, Integer.MAX_VALUE);
         List<String> channelsToAdd = words.subList(1, words.size());
-        if (!channelsToAdd.stream().allMatch(Sentinel::isEventChannel)
-                || Stream.concat(channels.stream(), channelsToAdd.stream()).distinct().count()
+        String kind = words.get(0).toLowerCase(Locale.ROOT);
+        boolean isPattern = kind.equals("psubscribe");
+        Set<String> subscribed = isPattern ? patterns : channels;
+        if (!channelsToAdd.stream()
+                        .allMatch(isPattern ? Sentinel::isEventPattern : Sentinel::isEventChannel)
+                || Stream.concat(subscribed.stream(), channelsToAdd.stream()).distinct().count()
                         > MAX_CHANNELS) {
             throw Refusal.notALockCommand(words.get(0));
         }
@@ -110,8 +119,8 @@ final class Sentinel {
                 () -> {
                     List<Reply> confirmations = new ArrayList<>();
                     for (String channel : channelsToAdd) {
-                        channels.add(channel);
-                        confirmations.add(confirmation("subscribe", new Reply.Bulk(channel)));
+                        subscribed.add(channel);
+                        confirmations.add(confirmation(kind, new Reply.Bulk(channel)));
                     }
                     onSubscribed.run();
                     return CompletableFuture.completedFuture(new Reply.Several(confirmations));
@@ -123,23 +132,38 @@ final class Sentinel {
                 && channel.length() <= MAX_CHANNEL_BYTES;
     }
 
+    private static boolean isEventPattern(String pattern) {
+        return pattern.equals("*") || (isEventChannel(pattern) && pattern.matches("[-+a-z]+[*]?"));
+    }
+
+    private static boolean matchesSwitch(String pattern) {
+        return pattern.endsWith("*")
+                ? SWITCH_MASTER.startsWith(pattern.substring(0, pattern.length() - 1))
+                : SWITCH_MASTER.equals(pattern);
+    }
+
     Task unsubscribe(List<String> words) {
+        String kind = words.get(0).toLowerCase(Locale.ROOT);
+        Set<String> subscribed = kind.equals("punsubscribe") ? patterns : channels;
         List<String> channelsToRemove =
-                words.size() == 1 ? List.copyOf(channels) : words.subList(1, words.size());
+                words.size() == 1 ? List.copyOf(subscribed) : words.subList(1, words.size());
         List<Reply> confirmations = new ArrayList<>();
         for (String channel : channelsToRemove) {
-            channels.remove(channel);
-            confirmations.add(confirmation("unsubscribe", new Reply.Bulk(channel)));
+            subscribed.remove(channel);
+            confirmations.add(confirmation(kind, new Reply.Bulk(channel)));
         }
         return Task.done(
                 channelsToRemove.isEmpty()
-                        ? confirmation("unsubscribe", Reply.NIL)
+                        ? confirmation(kind, Reply.NIL)
                         : new Reply.Several(confirmations));
     }
 
     private Reply confirmation(String kind, Reply channel) {
         return new Reply.Push(
-                List.of(new Reply.Bulk(kind), channel, new Reply.Int(channels.size())));
+                List.of(
+                        new Reply.Bulk(kind),
+                        channel,
+                        new Reply.Int((long) channels.size() + patterns.size())));
     }
 
     /**
@@ -148,7 +172,9 @@ final class Sentinel {
      */
     @Nullable Reply switchMessage(HostPort master) {
         HostPort oldMaster = lastReportedMaster;
-        if (!channels.contains(SWITCH_MASTER) || master.equals(oldMaster)) {
+        if (master.equals(oldMaster)
+                || !(channels.contains(SWITCH_MASTER)
+                        || patterns.stream().anyMatch(Sentinel::matchesSwitch))) {
             return null;
         }
         lastReportedMaster = master;
@@ -163,7 +189,16 @@ final class Sentinel {
                         port(oldMaster),
                         master.host(),
                         port(master));
-        return new Reply.Push(bulks("message", SWITCH_MASTER, change));
+        List<Reply> messages = new ArrayList<>();
+        if (channels.contains(SWITCH_MASTER)) {
+            messages.add(new Reply.Push(bulks("message", SWITCH_MASTER, change)));
+        }
+        for (String pattern : patterns) {
+            if (matchesSwitch(pattern)) {
+                messages.add(new Reply.Push(bulks("pmessage", pattern, SWITCH_MASTER, change)));
+            }
+        }
+        return new Reply.Several(messages);
     }
 
     private static String port(HostPort address) {

@@ -15,18 +15,20 @@ import java.util.function.Supplier;
  * @param isExclusive whether the command waits for all earlier commands and blocks all later ones
  * @param work runs the command, and may throw a {@link Refusal}
  * @param refusalReply converts a refusal to a reply
+ * @param planBytes the heap that the command's {@link Plan} takes, if it has one
  */
 record Task(
         List<LockName> keys,
         boolean isExclusive,
         Supplier<CompletableFuture<Reply>> work,
-        Function<Refusal, Reply> refusalReply) {
+        Function<Refusal, Reply> refusalReply,
+        long planBytes) {
     Task(List<LockName> keys, boolean isExclusive, Supplier<CompletableFuture<Reply>> work) {
-        this(keys, isExclusive, work, Refusal::reply);
+        this(keys, isExclusive, work, Refusal::reply, 0);
     }
 
     Task withRefusalReply(Function<Refusal, Reply> newRefusalReply) {
-        return new Task(keys, isExclusive, work, newRefusalReply);
+        return new Task(keys, isExclusive, work, newRefusalReply, planBytes);
     }
 
     boolean needsLeader() {

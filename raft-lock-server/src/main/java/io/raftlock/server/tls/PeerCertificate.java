@@ -55,7 +55,7 @@ public final class PeerCertificate {
      * Returns whether the certificate covers the host. As in HTTPS, an IP address matches only an
      * alternative name of the IP type.
      */
-    static boolean isFor(X509Certificate certificate, String host) {
+    public static boolean isFor(X509Certificate certificate, String host) {
         List<String> names =
                 NetUtil.createByteArrayFromIpAddressString(host) == null
                         ? dnsNames(certificate)

@@ -2,7 +2,9 @@ package io.raftlock.server.tls;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
 
 import java.time.Duration;
@@ -51,7 +53,28 @@ public final class TlsPort {
     SslHandler handler(Channel caller) {
         SslHandler handler = handlerFactory.apply(caller);
         handler.setHandshakeTimeoutMillis(timeout.toMillis());
+        handler.sslCloseFuture()
+                .addListener(
+                        closed -> {
+                            if (closed.isSuccess()) {
+                                // After the current read, so that the requests before the alert are
+                                // handled first.
+                                caller.eventLoop().execute(() -> endInput(caller));
+                            }
+                        });
         return handler;
+    }
+
+    /**
+     * Treats TLS's close_notify like the end of TCP input. Some callers keep their socket open
+     * until the node answers it.
+     */
+    private static void endInput(Channel caller) {
+        if (Boolean.TRUE.equals(caller.config().getOption(ChannelOption.ALLOW_HALF_CLOSURE))) {
+            caller.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        } else {
+            caller.close();
+        }
     }
 
     Duration timeout() {

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Waits that outlast their requests, cancels, and what else HTTP shares with the Java client. */
 class HttpWaitsTest {
@@ -275,5 +276,24 @@ class HttpWaitsTest {
                     .isEqualTo("stale")
                     .isEqualTo(inJava.toLowerCase(Locale.ROOT));
         }
+    }
+
+    @Test
+    void aWaiterThatRepeatsOnTimeKeepsItsPlaceWhenAnotherOfItsSessionStops()
+            throws InterruptedException {
+        Answer held = leader.acquire(holder, 1, "siblings");
+        follower.acquire(caller, 2, "siblings", "keepPlace", true).refused(409, "STILL_WAITING");
+        poll(follower, "siblings").refused(409, "STILL_WAITING");
+        leader.release(holder, 2, held).ok();
+
+        // The sibling's grant lapses after 5 s, between two repeats.
+        TimeUnit.SECONDS.sleep(2);
+        Answer answer = poll(follower, "siblings");
+        for (int repeat = 0; repeat < 20 && answer.toString().contains("STILL_WAITING"); repeat++) {
+            TimeUnit.SECONDS.sleep(2);
+            answer = poll(follower, "siblings");
+        }
+
+        answer.ok();
     }
 }

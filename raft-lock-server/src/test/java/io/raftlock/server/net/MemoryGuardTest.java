@@ -13,7 +13,9 @@ import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Verdict;
@@ -182,5 +184,27 @@ class MemoryGuardTest {
         leader.log.answerWith(null);
 
         assertThat(client.acquire(1, "a", LockMode.MUTEX)).isInstanceOf(Response.Granted.class);
+    }
+
+    @Test
+    void aFewRedisSessionsCanStillBeOpened() {
+        fill();
+
+        assertThat(
+                        IntStream.range(0, 3)
+                                .mapToObj(
+                                        at ->
+                                                leader.connect(3)
+                                                        .ask(
+                                                                new Request.OpenSession(
+                                                                        new SessionSecret(2, at),
+                                                                        10_000,
+                                                                        new ClientMetadata(
+                                                                                KeyLimits
+                                                                                        .CLIENT_NAME,
+                                                                                "host",
+                                                                                0))))
+                                .map(Response.SessionOpened.class::isInstance))
+                .containsExactly(true, true, false);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftlock.server.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
@@ -44,5 +45,21 @@ class BacklogTest {
             accepted++;
         }
         return accepted;
+    }
+
+    @Test
+    void largePlansPauseTheirConnectionAndCountTowardsTheNodesLimit() {
+        Backlog.Share share = backlog.new Share();
+        Backlog.Share other = backlog.new Share();
+        long bytes =
+                Plan.ofCommand(KeyNames.DEFAULT, List.of("DEL 1 2 3 4 5 6 7 8".split(" "))).bytes();
+        share.addPlan(2 * bytes);
+        assertThat(share.hasRoomForPlans()).isFalse();
+        share.addPlan(15 << 20);
+
+        assertThatThrownBy(() -> other.addPlan(1 << 20)).hasMessageContaining("TRYAGAIN");
+        share.removePlan((15 << 20) + bytes);
+        other.addPlan(1 << 20);
+        assertThat(share.hasRoomForPlans()).isTrue();
     }
 }

@@ -134,4 +134,19 @@ class RedisFailoverTest {
             assertThat(late.run("SET c v NX PX 1000")).as("the wait is cancelled").isEqualTo("+OK");
         }
     }
+
+    @Test
+    void aPatternSubscriberLearnsOfTheNewMaster() throws IOException {
+        try (RespClient redis = RespClient.to(cluster, cluster.follower(1))) {
+            assertThat(redis.run("ROLE")).isEqualTo(List.of("$master", 0L, List.of()));
+            assertThat(redis.run("PSUBSCRIBE __keyevent@*")).asString().startsWith("-ERR");
+            redis.run("SENTINEL MASTERS");
+            assertThat(redis.run("PSUBSCRIBE *")).isEqualTo(List.of("$psubscribe", "$*", 1L));
+
+            cluster.stop(cluster.leader());
+
+            assertThat(redis.read()).asString().startsWith("[$pmessage, $*, $+switch-master, ");
+            assertThat(redis.run("PUNSUBSCRIBE")).isEqualTo(List.of("$punsubscribe", "$*", 0L));
+        }
+    }
 }

@@ -252,4 +252,35 @@ class RedisPortTest {
         }
         assertThat(redis.call("EVALSHA", hash, "0")).isEqualTo(7L);
     }
+
+    @Test
+    void theValuesAndTtlsOfEightKeysCanBeReadAtOnce() throws IOException {
+        redis.run("SET read0 v NX EX 600");
+        LockGrant held = java.lock("read1").acquire();
+        redis.run("MULTI");
+        for (int i = 0; i < 8; i++) {
+            redis.run("GET read" + i);
+            redis.run("TTL read" + i);
+        }
+        List<Object> replies = new ArrayList<>((List<?>) redis.run("EXEC"));
+
+        assertThat(replies).hasSize(16).startsWith("$v");
+        assertThat((Long) replies.remove(1)).isBetween(500L, 600L);
+        assertThat(replies).startsWith("$v", "$" + Plan.HELD_BY_OTHER, -1L, "nil", -2L);
+        assertThat((List<?>) redis.run("MGET 1 2 3 4 5 6 7 read0"))
+                .hasSize(8)
+                .last()
+                .isEqualTo("$v");
+        held.release();
+    }
+
+    @Test
+    void aPipelineOfCommandsWithManyBranchesIsServedInTurn() throws IOException {
+        for (int i = 0; i < 50; i++) {
+            redis.send("EXISTS 1 2 3 4 5 6 7 8");
+        }
+        for (int i = 0; i < 50; i++) {
+            assertThat(redis.read()).isEqualTo(0L);
+        }
+    }
 }

@@ -2,13 +2,16 @@ package io.raftlock.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
+import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.Test;
 
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -43,6 +46,17 @@ class RedisAccessTest {
                         .contains("requires TLS");
             }
 
+            assertThat(
+                            replies(
+                                    nodes,
+                                    "EVAL return(1) 0",
+                                    "SCRIPT LOAD return(1)",
+                                    "MULTI",
+                                    "EVAL return(1) 0",
+                                    "EXEC"))
+                    .map(reply -> reply.split(" ", 2)[0])
+                    .containsExactly("-NOAUTH", "-NOAUTH", "+OK", "-NOAUTH", "-EXECABORT", "+OK");
+
             // The certificate of an administrator does not count.
             assertThat(
                             replies(
@@ -69,6 +83,42 @@ class RedisAccessTest {
             assertThat(replies(nodes, "AUTH app right", "AUTH app new", "DELEX app/a IFEQ v"))
                     .map(reply -> reply.split(" ", 2)[0])
                     .containsExactly("-WRONGPASS", "+OK", ":1", "+OK");
+        }
+    }
+
+    @Test
+    void closeNotifyEndsAWaitAlthoughTheSocketStaysOpen() throws Exception {
+        try (LocalNodes nodes = new LocalNodes(1, "required", "redis-address: 127.0.0.1:" + port);
+                Socket tcp =
+                        new Socket(RawCaller.HOST, port) {
+                            @Override
+                            public void shutdownOutput() {}
+                        }) {
+            Await.until("the key is set", Patience.LONG, () -> isSet(nodes));
+            TrialFiles files = nodes.files();
+            Socket tls =
+                    files.context(files.user("ops"))
+                            .getSocketFactory()
+                            .createSocket(tcp, RawCaller.HOST, port, false);
+            tls.setSoTimeout((int) Patience.LONG.toMillis());
+            tls.getOutputStream()
+                    .write(
+                            "EXISTS job\r\nRAFTLOCK.ACQUIRE job gone 9000 600000\r\n"
+                                    .getBytes(StandardCharsets.UTF_8));
+
+            tls.shutdownOutput();
+
+            assertThat(tls.getInputStream().readAllBytes())
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo(":1\r\n$-1\r\n");
+        }
+    }
+
+    private boolean isSet(LocalNodes nodes) {
+        try {
+            return replies(nodes, "SET job v NX PX 600000", "EXISTS job").contains(":1");
+        } catch (Exception e) {
+            throw new AssertionError(e);
         }
     }
 }

@@ -20,8 +20,10 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
+import io.raftlock.server.Preflight;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.TestNodes;
+import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.PeerTrust;
 import io.raftlock.tls.TlsClient;
@@ -43,6 +45,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLContext;
@@ -314,5 +317,27 @@ class TlsPortsTest {
         } finally {
             loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1_000);
         }
+    }
+
+    @Test
+    void aRedisHostThatTheCertificateLacksCausesAWarning() throws Exception {
+        assertThat(sentinelWarning("127.0.0.1")).isEmpty();
+        assertThat(sentinelWarning("localhost").orElseThrow())
+                .contains("not for localhost", "redis.advertised-address");
+    }
+
+    private Optional<String> sentinelWarning(String host) throws Exception {
+        Path config =
+                Files.writeString(
+                        folder.resolve("redis.yaml"),
+                        """
+                        node-id: n1
+                        data-dir: data
+                        redis-address: %s:7701
+                        tls: {certificate: tls/n1.pem, key: tls/n1.key, authority: tls/ca.pem}
+                        members: [{id: n1, raft: "127.0.0.1:7101", client: "127.0.0.1:7401"}]
+                        """
+                                .formatted(host));
+        return Preflight.sentinelWarning(ConfigLoader.of(config).node());
     }
 }
