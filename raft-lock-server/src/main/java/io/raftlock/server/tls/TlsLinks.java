@@ -1,9 +1,11 @@
 package io.raftlock.server.tls;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.raftlock.tls.TlsFailure;
@@ -50,16 +52,30 @@ public final class TlsLinks {
     }
 
     /** Logs a connection's TLS failure, or makes the next connection fall back to plaintext. */
-    private final class TlsFailureHandler extends ChannelInboundHandlerAdapter {
+    private final class TlsFailureHandler extends ChannelDuplexHandler {
         private final String node;
+
+        /**
+         * A handshake that this node abandons, as after a leader change, says nothing about the
+         * other.
+         */
+        private boolean isClosedLocally;
 
         TlsFailureHandler(String node) {
             this.node = node;
         }
 
         @Override
+        public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+            isClosedLocally = true;
+            ctx.close(promise);
+        }
+
+        @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
+            if (event instanceof SslHandshakeCompletionEvent handshake
+                    && !handshake.isSuccess()
+                    && !isClosedLocally) {
                 boolean isClosed = TlsFailure.isClosed(handshake.cause());
                 if (isClosed && isOptional) {
                     plaintextAddresses.add(node);
