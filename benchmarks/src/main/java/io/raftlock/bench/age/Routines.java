@@ -34,7 +34,7 @@ final class Routines implements AutoCloseable {
                             TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
                         }
                     } catch (IOException | InterruptedException | RuntimeException e) {
-                        failure.compareAndSet(null, new LoadFailure(name + " failed: " + e, e));
+                        failure.compareAndSet(null, new LoadFailure(name + " failed", e));
                     }
                 });
     }
