@@ -31,6 +31,9 @@ final class AgeRun {
      */
     private static final int PLANNED_SAMPLES = 40;
 
+    /** On two cores, five cold JVMs are too slow at TLS handshakes to follow a new leader. */
+    private static final int WARM_UP_SECONDS = 90;
+
     private static final int MIN_SAMPLE_SECONDS = 15;
     private static final double MIB = 1 << 20;
 
@@ -66,11 +69,12 @@ final class AgeRun {
             routines.every(950, "a batch of sessions", churn::openBatch);
             routines.every(2_000, "a short HTTP session", http::shortSession);
             routines.every(2_000, "a short Redis connection", redis::shortConnection);
-            routines.every(18_000, "a transfer", operator::transfer);
-            routines.every(30_000, "a command", operator::runCommand);
             routines.every(1_000, "a scrape", operator::scrape);
             routines.every(250, "counting snapshots", turn -> operator.watchSnapshots());
             long startNanos = System.nanoTime();
+            TimeUnit.SECONDS.sleep(WARM_UP_SECONDS);
+            routines.every(18_000, "a transfer", operator::transfer);
+            routines.every(30_000, "a command", operator::runCommand);
             for (int sample = 0; sample < 3 * PLANNED_SAMPLES; sample++) {
                 TimeUnit.SECONDS.sleep(Math.max(MIN_SAMPLE_SECONDS, snapshots / PLANNED_SAMPLES));
                 routines.check();
