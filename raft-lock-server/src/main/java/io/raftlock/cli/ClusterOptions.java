@@ -25,7 +25,7 @@ final class ClusterOptions {
     @ArgGroup(exclusive = false)
     private @Nullable UserOptions user;
 
-    private ConnectionOptions connectionOptions() {
+    ConnectionOptions connectionOptions() {
         return Objects.requireNonNull(connectionOptions);
     }
 

@@ -23,9 +23,27 @@ final class FinalizeUpgradeCommand extends LeaderCommand {
     int run(LeaderCalls leader) throws InterruptedException {
         leader.ask(new Request.FinalizeUpgrade(cluster.adminSecret()), Response.Done.class);
         int format = leader.ask(new Request.DescribeNode(), Response.NodeInfo.class).newestFormat();
+        requireNoMemberNewerThan(format);
         output.print(
                 JsonText.object().put("outcome", "done").put("format", format),
                 "the upgrade is final: the log has format " + format);
         return ExitCode.OK;
+    }
+
+    /** A leader that has not been upgraded yet knows of no newer format, and so reports success. */
+    private void requireNoMemberNewerThan(int leaderFormat) {
+        try (StatusProbe probe = new StatusProbe(cluster.connectionOptions().calls())) {
+            for (NodeAnswer node : probe.ask(cluster.connectionOptions().resolve()).answers()) {
+                if (node instanceof NodeAnswer.Up up
+                        && up.info()
+                                .filter(info -> info.newestFormat() > leaderFormat)
+                                .isPresent()) {
+                    throw new CommandException(
+                            ExitCode.CANNOT_START,
+                            "the log stays at format %d, because the leader runs an older release than %s: upgrade all members, and try again"
+                                    .formatted(leaderFormat, node.label()));
+                }
+            }
+        }
     }
 }

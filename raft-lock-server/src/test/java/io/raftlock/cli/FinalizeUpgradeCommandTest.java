@@ -1,0 +1,66 @@
+package io.raftlock.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.harness.cluster.ScriptedNode;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+class FinalizeUpgradeCommandTest {
+
+    @ParameterizedTest
+    @CsvSource({"8, 0, the upgrade is final", "7, 2, the leader runs an older release than n2"})
+    void anOldLeaderCannotFinalize(
+            int leaderFormat, int exitCode, String message, @TempDir Path folder)
+            throws IOException {
+        try (ScriptedNode leader =
+                        new ScriptedNode(
+                                request -> Optional.of(respond(request, "n1", leaderFormat)));
+                ScriptedNode follower =
+                        new ScriptedNode(
+                                request ->
+                                        Optional.of(
+                                                request instanceof Request.FinalizeUpgrade
+                                                        ? new Response.NotLeader(leader.address())
+                                                        : respond(request, "n2", 8)))) {
+            Path config =
+                    Files.writeString(
+                            folder.resolve("node.yaml"),
+                            """
+                            admin-secret: secret-of-the-test
+                            members:
+                              - {id: n1, raft: "127.0.0.1:7101", client: "%s"}
+                              - {id: n2, raft: "127.0.0.1:7102", client: "%s"}
+                            """
+                                    .formatted(leader.address(), follower.address()));
+            CapturedProgram program = new CapturedProgram();
+
+            int code =
+                    program.run(
+                            "finalize-upgrade", "--timeout", "30s", "--config", config.toString());
+
+            assertThat(program.out() + program.err()).contains(message);
+            assertThat(code).isEqualTo(exitCode);
+        }
+    }
+
+    private static Response respond(Request request, String id, int newestFormat) {
+        return switch (request.kind()) {
+            case HELLO -> new Response.Welcome(4, id);
+            case STATUS ->
+                    new Response.NodeStatus(
+                            id, id.equals("n1") ? "LEADER" : "FOLLOWER", 2, "n1", 9, "d1", 1, 2, 3);
+            case DESCRIBE_NODE -> new Response.NodeInfo("", 1, 7, newestFormat, true);
+            default -> new Response.Done();
+        };
+    }
+}
