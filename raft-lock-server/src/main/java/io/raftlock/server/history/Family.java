@@ -5,6 +5,8 @@ final class Family {
     private static final char ANY_ID = '#';
     private static final char ANY_WORD = '*';
 
+    private static final int MAX_SHORT_WORD = 4;
+
     private Family() {}
 
     /**
@@ -37,7 +39,8 @@ final class Family {
 
     /**
      * Returns where the id in a segment starts, or {@code end} if it has none. An e-mail address is
-     * an id, and so is everything from the first word with a digit.
+     * an id, and so is everything from the first word with a digit, except for a word like the
+     * first of {@code s3-backup}.
      */
     private static int idStart(String name, int start, int end) {
         int wordStart = start;
@@ -46,12 +49,31 @@ final class Family {
             char character = name.charAt(index);
             if (character == '@') {
                 return start;
-            } else if (Character.isDigit(character)) {
+            } else if (Character.isDigit(character)
+                    && (idStart < end || !isInShortWord(name, wordStart, index, end))) {
                 idStart = Math.min(idStart, wordStart);
-            } else if (character == '-' || character == '_' || character == '.') {
+            } else if (endsWord(character)) {
                 wordStart = index + 1;
             }
         }
         return idStart;
+    }
+
+    /**
+     * Whether this is the only digit of a short word that begins with a letter and is not the last.
+     */
+    private static boolean isInShortWord(String name, int wordStart, int digit, int end) {
+        int wordEnd = digit + 1;
+        while (wordEnd < end && Character.isLetter(name.charAt(wordEnd))) {
+            wordEnd++;
+        }
+        return digit > wordStart
+                && wordEnd - wordStart <= MAX_SHORT_WORD
+                && wordEnd < end
+                && endsWord(name.charAt(wordEnd));
+    }
+
+    private static boolean endsWord(char character) {
+        return character == '-' || character == '_' || character == '.';
     }
 }

@@ -9,6 +9,7 @@ import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.MemoryUse;
 import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
 import io.raftlock.server.logging.LogThrottle;
@@ -156,13 +157,24 @@ final class MemoryGuard {
         if (warnings.tryAcquire()) {
             MemoryUse use = log.read(LockStateMachine::memoryUse);
             LOG.warn(
-                    "The state has reached its limit of {} MiB, so new sessions and locks are refused. Locks and waiters use {} of it, latches and semaphores {}, sessions {} and stored responses {}: see \"raft-lock locks\", \"stored\" and \"sessions\", or give the nodes more heap",
+                    "The state has reached its limit of {} MiB, so new sessions and locks are refused. Locks and waiters use {} of it, latches and semaphores {}, sessions {} and responses kept for retries {}: {}, or raise the nodes' heap or limits.state-mib",
                     limitBytes >> 20,
                     share(use.lockBytes()),
                     share(use.storedBytes()),
                     share(use.sessionBytes()),
-                    share(use.answerBytes()));
+                    share(use.answerBytes()),
+                    remedy(use));
         }
+    }
+
+    private String remedy(MemoryUse use) {
+        if (use.sessionBytes() + use.answerBytes() < use.lockBytes() + use.storedBytes()) {
+            return "free what \"raft-lock locks\" and \"raft-lock stored\" list";
+        }
+        return use.answerBytes() > use.sessionBytes()
+                        && log.read(LockStateMachine::format) < Snapshot.DISCARDS_FORMAT
+                ? "upgrade all members and run \"raft-lock finalize-upgrade\""
+                : "close sessions that \"raft-lock sessions\" lists";
     }
 
     private String share(long bytes) {

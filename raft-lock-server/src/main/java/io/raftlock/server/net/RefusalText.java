@@ -20,7 +20,7 @@ final class RefusalText {
                     + " later";
 
     static final String MEMORY_FULL =
-            "the cluster has reached its memory limit: release or delete locks, or give its nodes more heap";
+            "the cluster has reached its memory limit: release or delete locks, close sessions, or give its nodes more heap";
 
     private RefusalText() {}
 

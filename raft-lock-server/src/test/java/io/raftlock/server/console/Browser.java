@@ -124,6 +124,11 @@ final class Browser implements AutoCloseable {
         devTools("Security.setIgnoreCertificateErrors", Map.of("ignore", true));
     }
 
+    /** An empty name restores the machine's zone. */
+    void useTimeZone(String name) {
+        devTools("Emulation.setTimezoneOverride", Map.of("timezoneId", name));
+    }
+
     void open(String url) {
         driver.get(url);
     }

@@ -273,4 +273,17 @@ class ConsoleHistoryIT {
                         ended.matcher(AdminPage.read(address, path).orElse("")).results().count()
                                 == holds);
     }
+
+    @Test
+    void aLocalTimeThatOccursTwiceIncludesBoth() {
+        browser.useTimeZone("Europe/Berlin");
+        try {
+            browser.go("lock?name=twice&until=2020-10-25T00:30:00Z", "From");
+            browser.await(".period[data-key$='00:30:00Z']", "Show");
+            browser.click(".period button");
+            browser.await(".period[data-key$='2020-10-25T01:30:59.999Z']", "Show");
+        } finally {
+            browser.useTimeZone("");
+        }
+    }
 }

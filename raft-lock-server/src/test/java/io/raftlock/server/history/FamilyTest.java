@@ -32,6 +32,8 @@ class FamilyTest {
         "tenants/t7/carts/anna, tenants/#/carts/*",
         "stock_item-17-a, stock_item-#",
         "17, #",
+        "k8s-node-17, k8s-node-#",
+        "t17-report, #",
         "/a//, /a//"
     })
     void idsAndTheLastWordAreMasked(String name, String family) {
@@ -41,6 +43,7 @@ class FamilyTest {
     @ParameterizedTest
     @CsvSource({
         "nightly, orders/%1$d",
+        "lock:s3-backup, lock:%2$s",
         "nightly, orders/%2$s",
         "nightly, mail/%3$s@example.org",
         "lock:nightly, lock:order:%1$d"

@@ -143,7 +143,7 @@ class AnswerDiscardsTest {
             assertThat(log.lines())
                     .singleElement()
                     .asString()
-                    .contains("waiters use 0%", "sessions 2%", "stored responses 98%");
+                    .contains("waiters use 0%", "sessions 2%", "retries 98%", "finalize-upgrade");
         }
         assertThat(acquire(worker, 10, "job")).isInstanceOf(Response.Granted.class);
     }
