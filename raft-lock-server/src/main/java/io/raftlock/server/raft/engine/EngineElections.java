@@ -51,6 +51,12 @@ public final class EngineElections implements ElectionControl {
 
     @Override
     public long timeoutLeftMillis() {
+        // The engine gives a sole voter a timeout that never ends. It does so even after that node
+        // has
+        // stepped down while adding a second voter, and then nobody would ever start an election.
+        if (hasEndlessTimeout()) {
+            boolean unused = withWriteLock(() -> hasEndlessTimeout() && expireIfFollower());
+        }
         return PrivateMember.LAST_LEADER_TIMESTAMP.getLong(node) - expiryCutoffMillis();
     }
 
@@ -87,6 +93,10 @@ public final class EngineElections implements ElectionControl {
                 ((NodeImpl) node)
                         .getRpcService()
                         .timeoutNow(follower.getEndpoint(), request, timeoutMillis, null);
+    }
+
+    private boolean hasEndlessTimeout() {
+        return PrivateMember.LAST_LEADER_TIMESTAMP.getLong(node) == Long.MAX_VALUE;
     }
 
     private boolean expireIfFollower() {

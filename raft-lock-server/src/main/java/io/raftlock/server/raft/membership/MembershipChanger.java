@@ -47,6 +47,9 @@ import java.util.stream.Collectors;
 public final class MembershipChanger implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipChanger.class);
 
+    /** How far a new member may be behind when it gets its vote. */
+    private static final int CATCH_UP_ENTRIES = 1_000;
+
     private static final long ADVANCE_INTERVAL_MILLIS = 200;
     private static final int MAX_QUEUED_REQUESTS = 16;
 
@@ -324,6 +327,11 @@ public final class MembershipChanger implements AutoCloseable {
         // Append an entry that carries only a timestamp. Without a new entry, the engine may never
         // notice that a new member has caught up.
         group.propose(term, new Command.Stamp(), verdict -> {});
+        // With a short log, as after a restore, the full margin would give an empty node a vote. It
+        // knows no members yet, so it would refuse every candidate.
+        Node engine = group.node();
+        engine.getOptions()
+                .setCatchupMargin((int) Math.min(CATCH_UP_ENTRIES, engine.getLastLogIndex() / 2));
         if (confirmedMembership != null && confirmedMembership.version() == current.version()) {
             // The engine has carried out the first pending step, so record that step as complete.
             propose(term, confirmedMembership.afterNext());

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -175,6 +176,35 @@ class MembershipChangeTest {
             assertThat(LogPosition.of(boundary, 0).value())
                     .isBetween(tokens.get(0), tokens.get(50));
             assertThat(group.fatal).isEmpty();
+        }
+    }
+
+    @Test
+    void aSoleVoterThatStepsDownWhileAddingASecondIsElectedAgain() throws Exception {
+        try (TestGroup group = new TestGroup(root, 2)) {
+            group.spares.add("n2");
+            RaftGroup first = group.start("n1");
+            group.perform(new Command.RaiseFormat(Formats.NEWEST));
+            TestGroup.await(() -> membership(group).isKnown(), "the membership is known");
+            for (int round = 0; round < 3; round++) {
+                group.openSession();
+                assertThat(group.takeSnapshot("n1")).isTrue();
+            }
+            // As after a restore, n2 needs a snapshot. The delay leaves time to cut it off as soon
+            // as it has a vote.
+            group.delay = Duration.ofMillis(50);
+            startEmpty(group, "n2");
+            MembershipChange add = new MembershipChange.Add(addresses(group, "n2"));
+            TestGroup.await(
+                    () -> change(group, add) instanceof Response.ChangeAccepted, "n2 is added");
+            TestGroup.await(() -> first.memberAddresses().size() == 2, "n1 needs n2");
+
+            group.isolate("n2");
+            TestGroup.await(() -> !first.isLeading(), "n1 steps down");
+            group.delay = Duration.ZERO;
+            group.heal();
+
+            awaitVoters(group, "n1", "n2");
         }
     }
 
