@@ -171,12 +171,23 @@ class LeaderSearchTest extends SimulatedClient {
     }
 
     @Test
-    void anIdleClientLetsOthersReachTheSuccessorFirst() {
+    void anIdleClientLetsOthersReachTheSuccessorFirstAlthoughTheOldLeaderExits() {
         openSession();
         handOver();
-        loop.advance(Duration.ofMillis(130));
+        loop.advance(Duration.ofMillis(10));
+        cluster.kill(0);
+        loop.advance(Duration.ofMillis(520));
         assertThat(cluster.connects).isEmpty();
         loop.advance(Duration.ofMillis(600));
+        assertThat(cluster.connects).containsExactly(cluster.nodes.get(2).address);
+    }
+
+    @Test
+    void aKeepAliveEndsThatWait() {
+        openSession();
+        loop.advance(TTL.dividedBy(4).minusMillis(300));
+        handOver();
+        loop.advance(Duration.ofMillis(400));
         assertThat(cluster.connects).containsExactly(cluster.nodes.get(2).address);
     }
 

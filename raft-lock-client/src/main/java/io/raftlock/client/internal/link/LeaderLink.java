@@ -30,7 +30,8 @@ import java.util.random.RandomGenerator;
  * <p>If the leader stops responding, a {@link SuccessorWatch} watches for the next leader.
  *
  * <p>When a leader steps down, all its clients look for the successor at once. An idle client
- * therefore first waits for a short random time, so that those with calls get there before it.
+ * therefore <i>yields</i>: it ignores the change until its next request, or until those with calls
+ * have had time to get there.
  *
  * <p>Behind a load balancer, the leader's advertised address may be unreachable. The link then
  * reconnects through the balancer until it reaches the leader, with pauses determined by {@link
@@ -64,7 +65,10 @@ public final class LeaderLink {
      */
     private static final long SUCCESSOR_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
-    /** Idle clients spread out over this fraction of their silence timeout: 0.55 s by default. */
+    /**
+     * A yield has three parts, each this fraction of the silence timeout (0.55 s by default): the
+     * longest wait for a successor, the head start of busy clients, and a random delay.
+     */
     private static final int SILENCE_PER_YIELD = 3;
 
     /** The backoff is reset after a connection to the leader has lasted this long. */
@@ -148,8 +152,8 @@ public final class LeaderLink {
         /** Whether the client may still hold locks, and so must not move to another cluster. */
         boolean hasLiveLease();
 
-        /** Whether an acquire is queued, so that its grant may arrive at any time. */
-        boolean hasQueuedAcquires();
+        /** Whether a grant or the recall of a cached lock may arrive at any time. */
+        boolean expectsPushes();
     }
 
     /** Handles the response to one request. */
@@ -199,14 +203,6 @@ public final class LeaderLink {
         if (!closed && currentAttempt == null && pauseTimer == null) {
             connectTo(endpoints.next(), Trigger.ROUND_ROBIN);
         }
-        endYield();
-    }
-
-    /** Ends the wait of an idle client, because it has a call now. Does not call the owner back. */
-    public void endYield() {
-        if (currentAttempt != null && currentAttempt.isYielding) {
-            currentAttempt.yieldFor(0);
-        }
     }
 
     public boolean isUp() {
@@ -228,7 +224,13 @@ public final class LeaderLink {
         if (currentAttempt == null) {
             throw new IllegalStateException("no connection");
         }
-        currentAttempt.connection.send(request, handler);
+        if (currentAttempt.isYielding) {
+            // The owner learns that the link is down, and sends the request again.
+            currentAttempt.hasUnsentRequest = true;
+            currentAttempt.yieldFor(0);
+        } else {
+            currentAttempt.connection.send(request, handler);
+        }
     }
 
     /** Marks the connected node as the leader, after a response that only a leader can give. */
@@ -482,6 +484,10 @@ public final class LeaderLink {
 
         private @Nullable Address announcedLeader;
 
+        /** Why the connection failed during the yield, as it does when the old leader exits. */
+        private @Nullable String deferredFailure;
+
+        private boolean hasUnsentRequest;
         private boolean hasCheckedCredentials;
         private boolean isConfirmedLeader;
         private long leaderSinceNanos;
@@ -511,7 +517,11 @@ public final class LeaderLink {
 
         @Override
         public void failed(String reason) {
-            fail(this, reason);
+            if (isYielding && announcedLeader != null) {
+                deferredFailure = reason;
+            } else {
+                fail(this, reason);
+            }
         }
 
         /** The next connection through a load balancer may well reach a member. */
@@ -533,17 +543,20 @@ public final class LeaderLink {
 
         @Override
         public void onLeaderReported(@Nullable Address leader, boolean isPush) {
-            if (isPush && address.equals(leader)) {
+            long yieldNanos = settings.silenceNanos() / SILENCE_PER_YIELD;
+            if (isYielding) {
+                if (address.equals(leader)) {
+                    yieldFor(0);
+                } else if (leader != null && announcedLeader == null && !hasUnsentRequest) {
+                    yieldFor(yieldNanos + random.nextLong(yieldNanos));
+                }
+                announcedLeader = leader == null ? announcedLeader : leader;
+            } else if (isPush && address.equals(leader)) {
                 resume();
-            } else if (isYielding) {
-                announcedLeader = leader;
             } else if (isPush && leader == null && isUp && isConfirmedLeader && isIdle()) {
                 isYielding = true;
                 announcedLeader = null;
-                yieldFor(
-                        SUCCESSOR_TIMEOUT_NANOS
-                                + random.nextLong(settings.silenceNanos() / SILENCE_PER_YIELD));
-                suspend();
+                yieldFor(yieldNanos);
             } else if (isPush && leader != null && endpoints.mayBeBehind(leader, address)) {
                 resendRequests();
             } else if (leader != null && mayFollowHint(leader, address)) {
@@ -555,7 +568,7 @@ public final class LeaderLink {
         }
 
         private boolean isIdle() {
-            return !connection.hasCalls() && !owner.hasQueuedAcquires();
+            return !connection.hasCalls() && !owner.expectsPushes();
         }
 
         private void yieldFor(long nanos) {
@@ -565,9 +578,15 @@ public final class LeaderLink {
 
         private void stopYielding() {
             isYielding = false;
+            hasUnsentRequest = false;
+            if (deferredFailure != null) {
+                endpoints.failed(address, deferredFailure, loop.nanoTime());
+                leave(this, deferredFailure, announcedLeader);
+                return;
+            }
             planRedial(null);
             waitForLeader();
-            if (announcedLeader != null) {
+            if (announcedLeader != null && currentAttempt == this) {
                 onLeaderReported(announcedLeader, true);
             }
         }
@@ -612,7 +631,6 @@ public final class LeaderLink {
         private void resume() {
             if (awaitsLeader) {
                 awaitsLeader = false;
-                isYielding = false;
                 leaderTimer.cancel();
                 isUp = true;
                 owner.linkUp();

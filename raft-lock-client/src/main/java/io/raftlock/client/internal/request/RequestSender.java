@@ -138,14 +138,12 @@ public final class RequestSender {
 
     /** Sends a request other than an acquire, ahead of any unsent acquires. */
     public void submitUrgent(NumberedRequest request) {
-        link.endYield();
         unsentUrgent.add(request);
         flushUnsent();
     }
 
     /** As {@link #submitUrgent}, but may delay the release briefly; see {@link ReleasePacing}. */
     public void submitAsync(ReleaseCall release) {
-        link.endYield();
         unsentUrgent.add(release);
         if (pacing.recordRelease(loop.nanoTime())) {
             lingerTimer = loop.schedule(this::flushUnsent, ReleasePacing.LINGER_NANOS);

@@ -186,6 +186,10 @@ public final class LockCache implements CachedLock.Owner {
         }
     }
 
+    boolean isEmpty() {
+        return byNumber.isEmpty();
+    }
+
     private void resumeWaiters(LockName name) {
         queues.advance(name);
         List<AcquireCall> calls =

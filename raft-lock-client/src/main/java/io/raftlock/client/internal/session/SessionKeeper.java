@@ -285,9 +285,9 @@ public final class SessionKeeper
     }
 
     @Override
-    public boolean hasQueuedAcquires() {
+    public boolean expectsPushes() {
         ClientSession current = session;
-        return current != null && current.hasQueuedAcquires();
+        return current != null && (current.hasQueuedAcquires() || !current.cache().isEmpty());
     }
 
     @Override
