@@ -48,6 +48,12 @@
       <artifactId>jqwik</artifactId>
     </dependency>
     <dependency>
+      <!-- For the workload that locks with it. -->
+      <groupId>org.redisson</groupId>
+      <artifactId>redisson</artifactId>
+      <version>${redisson.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
       <version>6.6.0.RELEASE</version>

@@ -12,6 +12,8 @@
   <description>Runs the manual's migration recipes with the libraries that they migrate from.</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <other-redisson.phase>test</other-redisson.phase>
+    <other-redisson.version>3.15.6</other-redisson.version>
   </properties>
   <dependencies>
     <dependency>
@@ -122,7 +124,43 @@
             <raftlock.distribution>${project.basedir}/../../raft-lock-server/target</raftlock.distribution>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>other-redisson</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <phase>${other-redisson.phase}</phase>
+            <configuration>
+              <groups>every-redisson</groups>
+              <reportNameSuffix>${other-redisson.version}</reportNameSuffix>
+              <classpathDependencyExcludes>org.redisson:redisson</classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <additionalClasspathDependency>
+                  <groupId>org.redisson</groupId>
+                  <artifactId>redisson</artifactId>
+                  <version>${other-redisson.version}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>*</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </additionalClasspathDependency>
+              </additionalClasspathDependencies>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>fast</id>
+      <properties>
+        <other-redisson.phase>none</other-redisson.phase>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -17,7 +17,8 @@ public record KeyResult(long trueTests, boolean hasTaken, List<Key> keys) {
     /**
      * The result for one name. Each component is empty or 0 if no key has that name.
      *
-     * @param value the value before the transaction, if the transaction reads values
+     * @param value the value before the transaction, if the transaction reads values. If it tests
+     *     the count of the key, this is that count as a big-endian integer
      * @param ttlMillis the TTL before the transaction; 0 without an expiry
      * @param token the token after the transaction; 0 if the token was issued before the cluster
      *     was restored

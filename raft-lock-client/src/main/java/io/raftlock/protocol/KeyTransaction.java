@@ -7,8 +7,12 @@ import java.util.List;
  * The lock operations of one Redis command or script. A <em>key</em> is a hold that has a value and
  * no session. All tests see the locks as they are before the first step. Since version 3.
  *
+ * <p>Since version 5 and log format 8, a key can have a <em>count</em>, which makes it reentrant. A
+ * transaction can also leave a <em>receipt</em>: a number by which a resent command recognises that
+ * it has already taken effect.
+ *
  * @param keys distinct names, to which tests and steps refer by index
- * @param steps the guarded changes; at most one may apply to each name
+ * @param steps the guarded changes; at most one may apply to each name, apart from a receipt
  * @param readsValues whether the {@link KeyResult} includes the values
  */
 public record KeyTransaction(
@@ -58,7 +62,7 @@ public record KeyTransaction(
     public List<LockName> taken() {
         List<LockName> taken = new ArrayList<>(1);
         for (Step step : steps) {
-            if (step.change().action() == Action.TAKE) {
+            if (step.change().action().takesFreeName()) {
                 taken.add(keys.get(step.change().key()));
             }
         }
@@ -78,16 +82,39 @@ public record KeyTransaction(
         return false;
     }
 
+    /** Whether counts or receipts are used, which need protocol version 5 and log format 8. */
+    public boolean usesCounts() {
+        for (Test test : tests) {
+            if (test.check() == Check.COUNT_ABOVE || test.check() == Check.HAS_RECEIPT) {
+                return true;
+            }
+        }
+        for (Step step : steps) {
+            Action action = step.change().action();
+            if (action.changesCount() || action == Action.KEEP_RECEIPT) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the count of this key is tested. If so, the result has it in place of the value. */
+    public boolean testsCountOf(int key) {
+        return tests.stream()
+                .anyMatch(test -> test.key() == key && test.check() == Check.COUNT_ABOVE);
+    }
+
     /** A condition on the name at index {@code key} of the transaction's names. */
     public record Test(int key, Check check, Bytes value, long millis) {
         public Test {
             require(key >= 0 && value.length() <= MAX_VALUE_BYTES);
+            require(check != Check.HAS_RECEIPT || value.length() == Long.BYTES);
         }
     }
 
     /**
      * What a {@link Test} checks. If the name has a hold that is not a key, every check except
-     * {@link #EXISTS} is false.
+     * {@link #EXISTS} and {@link #HAS_RECEIPT} is false.
      */
     public enum Check {
         /** The name is in use in any way. */
@@ -101,7 +128,11 @@ public record KeyTransaction(
          * The key has a given token and deadline; see {@link KeyVersion#toTest}. Since version 4
          * and log format 7.
          */
-        VERSION_IS(6);
+        VERSION_IS(6),
+        /** The key has the value, and a count greater than the test's {@code millis}. */
+        COUNT_ABOVE(7),
+        /** The cluster has kept the receipt that the eight bytes of the value identify. */
+        HAS_RECEIPT(8);
 
         private final int code;
 
@@ -152,6 +183,7 @@ public record KeyTransaction(
     public record Change(int key, Action action, Bytes value, long millis) {
         public Change {
             require(key >= 0 && value.length() <= MAX_VALUE_BYTES && millis >= 0);
+            require(action != Action.KEEP_RECEIPT || value.length() == Long.BYTES);
         }
     }
 
@@ -169,12 +201,28 @@ public record KeyTransaction(
         /** Adds to the time that a key has left. */
         PROLONG(5),
         /** Converts a mutex that the session holds into a key with the same token. */
-        ADOPT(6);
+        ADOPT(6),
+        /** Creates a key with a count of 1 under a free name. */
+        TAKE_COUNTED(7),
+        /** Adds 1 to the count of a key, and sets its expiry. */
+        INCREMENT(8),
+        /** Subtracts 1 from a count of at least 2, and sets the key's expiry. */
+        DECREMENT(9),
+        /** Keeps the receipt that the eight bytes of the value identify. Changes no key. */
+        KEEP_RECEIPT(10);
 
         private final int code;
 
         Action(int code) {
             this.code = code;
+        }
+
+        public boolean takesFreeName() {
+            return this == TAKE || this == TAKE_COUNTED;
+        }
+
+        public boolean changesCount() {
+            return this == TAKE_COUNTED || this == INCREMENT || this == DECREMENT;
         }
 
         public int code() {

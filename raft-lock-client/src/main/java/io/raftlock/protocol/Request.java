@@ -608,6 +608,9 @@ public sealed interface Request {
 
         @Override
         public int requiredVersion() {
+            if (transaction.usesCounts()) {
+                return 5;
+            }
             return transaction.comparesVersions() ? 4 : kind().version();
         }
     }
@@ -617,7 +620,12 @@ public sealed interface Request {
      * transaction would change nothing, the leader may answer without writing to the log. Since
      * version 4. Internal, not public API.
      */
-    record FirstAttempt(Transact request) implements Request {}
+    record FirstAttempt(Transact request) implements Request {
+        @Override
+        public int requiredVersion() {
+            return Math.max(kind().version(), request.requiredVersion());
+        }
+    }
 
     /**
      * Asks for the {@linkplain KeyVersion versions} of Redis keys. Since version 4. Internal, not

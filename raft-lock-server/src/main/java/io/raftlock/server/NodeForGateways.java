@@ -1,15 +1,21 @@
 package io.raftlock.server;
 
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Response.ClusterIdentity;
-import io.raftlock.server.gateway.GatewayNode;
+import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.net.ClientListener;
 import io.raftlock.server.net.NodeFacts;
+import io.raftlock.server.redis.RedisNode;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /** The parts of a node that its gateways (the HTTP API and the Redis port) use. */
 record NodeForGateways(ReplicatedLog log, NodeFacts facts, ClientListener clients)
-        implements GatewayNode {
+        implements RedisNode {
     @Override
     public Leadership leadership() {
         return log.leadership();
@@ -29,5 +35,18 @@ record NodeForGateways(ReplicatedLog log, NodeFacts facts, ClientListener client
     @Override
     public ClusterIdentity identity() {
         return facts.identity();
+    }
+
+    @Override
+    public boolean mayAcquire(@Nullable String user, LockName name) {
+        return log.read(state -> state.keyReads().mayUse(user, name));
+    }
+
+    @Override
+    public List<String> otherAddresses() {
+        return log.read(LockStateMachine::membership).voters().stream()
+                .map(voter -> addressOfOther(voter.id()))
+                .filter(address -> !address.isEmpty())
+                .toList();
     }
 }

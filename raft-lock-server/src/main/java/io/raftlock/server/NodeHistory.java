@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -42,6 +43,7 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
     private final LossLog losses = new LossLog();
     private final @Nullable LockHistory history;
     private final HoldObserver observer;
+    private Consumer<LockName> onHoldEnded = name -> {};
     private boolean isLeading;
 
     NodeHistory(NodeConfig config, RaftGroup group, NodeClock clock, ServerMetrics metrics) {
@@ -100,6 +102,11 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
         }
     }
 
+    /** Sets a further listener for ended holds. Must be called before the apply thread starts. */
+    void onHoldEnded(Consumer<LockName> listener) {
+        onHoldEnded = listener;
+    }
+
     void start() {
         if (history != null) {
             history.start();
@@ -138,6 +145,7 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
     @Override
     public void ended(HoldRecord hold) {
         observer.ended(hold);
+        onHoldEnded.accept(hold.name());
         if (isLeading && hold.outcome().isLoss()) {
             metrics.holdLost(hold.outcome());
             losses.lost(hold, System.nanoTime());

@@ -273,6 +273,7 @@ public final class RaftLockServer implements AutoCloseable {
     private void openRedis(HostPort address) throws NodeStartException {
         redis = new RedisListener(nodeConfig, gatewayNode(), tls);
         metrics.register(redis.metrics());
+        history.onHoldEnded(redis::holdEnded);
         try {
             redis.open(resolve(RedisConfig.ADDRESS, address));
         } catch (IOException failure) {

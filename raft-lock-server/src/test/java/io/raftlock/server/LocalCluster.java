@@ -113,7 +113,10 @@ public final class LocalCluster implements AutoCloseable {
             }
             LocalCluster cluster = new LocalCluster(files, redisPorts);
             cluster.heal();
-            Await.until("the log has the newest format", Patience.LONG, cluster::hasNewestFormat);
+            if (settings.stream().noneMatch(line -> line.startsWith("hold-format"))) {
+                Await.until(
+                        "the log has the newest format", Patience.LONG, cluster::hasNewestFormat);
+            }
             return cluster;
         }
 

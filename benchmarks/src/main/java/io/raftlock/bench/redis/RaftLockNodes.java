@@ -17,7 +17,11 @@ final class RaftLockNodes implements Replicas {
     private final ProcessCluster cluster;
 
     RaftLockNodes(Path folder) {
-        cluster = ProcessCluster.layOut(folder, 3, List.of());
+        this(ProcessCluster.layOut(folder, 3, List.of()));
+    }
+
+    RaftLockNodes(ProcessCluster cluster) {
+        this.cluster = cluster;
         LoopbackPorts free = new LoopbackPorts();
         cluster.nodes()
                 .forEach(node -> node.environment().put(ADDRESS, "127.0.0.1:" + free.next()));

@@ -104,6 +104,24 @@ public record Validity(List<String> reasons) {
     }
 
     private static void checkKeys(Evidence evidence, List<String> reasons) {
+        RunHistory history = evidence.history();
+        history.all(ClientStarted.class)
+                .filter(started -> started.workload().equals("REDISSON"))
+                .map(ClientStarted::client)
+                .distinct()
+                .filter(
+                        client ->
+                                history.operations().stream()
+                                        .noneMatch(
+                                                call ->
+                                                        call.isOk()
+                                                                && call.invoked()
+                                                                        .client()
+                                                                        .equals(client)))
+                .forEach(
+                        client ->
+                                reasons.add(
+                                        "the Redisson client %s got no lock".formatted(client)));
         boolean hasRedis = hasWorkload(REDIS_WORKLOAD, evidence);
         KeyContention contention = KeyContention.of(evidence);
         if (hasRedis && evidence.ledger().keyChanges().isEmpty()) {

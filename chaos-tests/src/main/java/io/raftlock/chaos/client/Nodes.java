@@ -45,6 +45,18 @@ final class Nodes {
         return security.tls() == null ? NodeSettings.ADMIN_SECRET : "";
     }
 
+    Security security() {
+        return security;
+    }
+
+    List<String> hosts() {
+        return addresses.stream().map(Nodes::hostOf).toList();
+    }
+
+    private static String hostOf(String node) {
+        return node.substring(0, node.lastIndexOf(':'));
+    }
+
     String any(Random random) {
         return addresses.get(random.nextInt(addresses.size()));
     }
@@ -64,8 +76,7 @@ final class Nodes {
      * @throws IOException if this does not succeed within a few seconds
      */
     RespConnection connectToRedisPort(String node) throws IOException {
-        String host = node.substring(0, node.lastIndexOf(':'));
-        Socket socket = security.openSocket(host, Network.REDIS_PORT, CONNECT_BOUND);
+        Socket socket = security.openSocket(hostOf(node), Network.REDIS_PORT, CONNECT_BOUND);
         try {
             socket.setSoTimeout(REDIS_REPLY_MILLIS);
             RespConnection connection = new RespConnection(socket);

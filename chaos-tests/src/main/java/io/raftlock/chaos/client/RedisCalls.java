@@ -143,7 +143,9 @@ final class RedisCalls {
             return 0;
         }
         String text = ((Reply.Text) reply).text();
-        return text.equals(OTHER_HOLDER) ? Returned.OTHER_HOLDER : Long.parseLong(text);
+        return text.equals(OTHER_HOLDER)
+                ? Returned.OTHER_HOLDER
+                : Long.parseLong(text.substring(text.indexOf(':') + 1));
     }
 
     private static long tokenIn(Action action, Reply reply) {

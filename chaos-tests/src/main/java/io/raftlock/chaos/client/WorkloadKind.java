@@ -38,6 +38,8 @@ public enum WorkloadKind {
     IDLE,
     /** Locks over the Redis port, on the names of {@link #FENCED_MUTEX}. */
     REDIS_KEYS,
+    /** The same with Redisson's RLock, in Sentinel mode. */
+    REDISSON,
     /** Releases those locks by force, and sets quotas on them. */
     OPERATOR,
     /** Acquires and releases each lock once, at the end of a run. */

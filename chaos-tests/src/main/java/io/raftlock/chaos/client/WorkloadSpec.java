@@ -77,7 +77,7 @@ public record WorkloadSpec(
             case HOLDER_READS -> usual(kind, "read", 3, 2, 1, ttlMillis, 0);
             case RETRIES -> usual(kind, "retry", 3, 2, 1, ttlMillis, 0);
             case IDLE -> usual(kind, "idle", 3, 2, 1, ttlMillis, 0);
-            case REDIS_KEYS -> usual(kind, "mutex", 3, 3, 1, ttlMillis, 0);
+            case REDIS_KEYS, REDISSON -> usual(kind, "mutex", 3, 3, 1, ttlMillis, 0);
             case OPERATOR ->
                     new WorkloadSpec(kind, "mutex", 3, 2, 1, ttlMillis, 0, 0, FORCES_PER_SECOND);
             case SWEEP -> throw new IllegalArgumentException("a sweep needs the locks of others");

@@ -38,6 +38,7 @@ final class Workloads {
             case RETRIES -> new RetriedRequests(actor, nodes);
             case IDLE -> new IdleBursts(actor, shared());
             case REDIS_KEYS -> new RedisKeys(actor, nodes);
+            case REDISSON -> new RedissonLocks(actor, nodes);
             case OPERATOR -> new Operator(actor, nodes);
             case SWEEP -> new Sweep(actor, shared());
         };

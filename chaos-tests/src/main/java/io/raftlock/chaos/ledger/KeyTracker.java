@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Tracks the keys of the Redis port during a replay. It keeps its own values and expiries, and
@@ -30,6 +32,8 @@ final class KeyTracker {
     private final HoldTracker holds;
     private final Map<LockName, Key> lastKeys = new HashMap<>();
     private final List<KeyChange> changes = new ArrayList<>();
+    private final Map<LockName, Integer> counts = new HashMap<>();
+    private final Set<Bytes> receipts = new HashSet<>();
     private long javaBlocked;
 
     KeyTracker(HoldTracker holds) {
@@ -97,6 +101,11 @@ final class KeyTracker {
                             && test.equals(
                                     new KeyVersion(true, key.token, key.endMillis)
                                             .toTest(test.key()));
+            case COUNT_ABOVE ->
+                    key != null
+                            && key.value.equals(test.value())
+                            && counts.getOrDefault(name, 0) > test.millis();
+            case HAS_RECEIPT -> receipts.contains(test.value());
         };
     }
 
@@ -104,7 +113,15 @@ final class KeyTracker {
             Request.Transact request, LockName name, Change change, long token, long position) {
         long endMillis = holds.clockMillis() + change.millis();
         switch (change.action()) {
-            case TAKE -> take(request, name, new Key(change.value(), token, endMillis), position);
+            case TAKE, TAKE_COUNTED -> {
+                take(request, name, new Key(change.value(), token, endMillis), position);
+                counts.put(name, change.action() == Action.TAKE ? 0 : 1);
+            }
+            case INCREMENT, DECREMENT -> {
+                counts.merge(name, change.action() == Action.INCREMENT ? 1 : -1, Integer::sum);
+                change(name, change, position);
+            }
+            case KEEP_RECEIPT -> receipts.add(change.value());
             case ADOPT -> set(request, name, new Key(change.value(), token, endMillis), position);
             case REPLACE, EXPIRE, PROLONG, DELETE -> change(name, change, position);
         }
@@ -142,6 +159,11 @@ final class KeyTracker {
             note(name, key, KeyChange.Kind.DELETED, position);
         } else if (change.action() == Action.REPLACE && !change.value().equals(key.value)) {
             throw new IllegalArgumentException("no workload changes the value of a key");
+        } else if (change.action() == Action.DECREMENT) {
+            // This is part of a release, whose effect is the deletion.
+            long endMillis = holds.clockMillis() + change.millis();
+            lastKeys.put(name, new Key(key.value, key.token, endMillis));
+            holds.reserve(name, key.token, endMillis);
         } else {
             long from = change.action() == Action.PROLONG ? key.endMillis : holds.clockMillis();
             Key extended = new Key(key.value, key.token, from + change.millis());
@@ -160,7 +182,9 @@ final class KeyTracker {
     }
 
     private static long idOf(Key key) {
-        return NumberedCommand.callOf(new String(key.value.toArray(), StandardCharsets.UTF_8));
+        String value = new String(key.value.toArray(), StandardCharsets.UTF_8);
+        // Redisson puts its client id first.
+        return NumberedCommand.callOf(value.substring(value.indexOf(':') + 1));
     }
 
     /** Returns all changes in the order of the log. */

@@ -23,6 +23,7 @@ final class Clients {
                     WorkloadKind.FENCED_STORE,
                     WorkloadKind.FENCED_STORE,
                     WorkloadKind.REDIS_KEYS,
+                    WorkloadKind.REDISSON,
                     WorkloadKind.OPERATOR);
 
     private static final int OTHERS = 3;
@@ -55,8 +56,9 @@ final class Clients {
         return schedule.clients().stream().filter(Clients::isOfRedis).count();
     }
 
-    private static boolean isOfRedis(String name) {
-        return name.equals(WorkloadKind.REDIS_KEYS.name());
+    static boolean isOfRedis(String name) {
+        return name.equals(WorkloadKind.REDIS_KEYS.name())
+                || name.equals(WorkloadKind.REDISSON.name());
     }
 
     /** Returns the settings of a workload by its name. */
@@ -66,7 +68,7 @@ final class Clients {
                 kind,
                 switch (kind) {
                     case STEADY -> DEFAULT_TTL_MILLIS;
-                    case SESSIONS, IDLE, REDIS_KEYS -> SHORT_TTL_MILLIS;
+                    case SESSIONS, IDLE, REDIS_KEYS, REDISSON -> SHORT_TTL_MILLIS;
                     case FENCED_MUTEX,
                             FENCED_STORE,
                             REENTRANT,

@@ -143,7 +143,7 @@ final class RunProcesses implements AutoCloseable {
         created.addSecret(TestBed.SWEEP);
         List<String> names = clientNames(schedule);
         for (int i = 0; i < names.size(); i++) {
-            if (i % 2 == 0 || schedule.clients().get(i).equals(WorkloadKind.REDIS_KEYS.name())) {
+            if (i % 2 == 0 || Clients.isOfRedis(schedule.clients().get(i))) {
                 created.addSecret(names.get(i));
             } else {
                 created.addCertificate(names.get(i));

@@ -47,12 +47,14 @@ public final class Security {
     private final @Nullable Path files;
     private final @Nullable Login login;
     private final @Nullable TlsClient tls;
+    private final @Nullable TrustManagerFactory trust;
     private final @Nullable SSLSocketFactory sockets;
 
     private Security() {
         files = null;
         login = null;
         tls = null;
+        trust = null;
         sockets = null;
     }
 
@@ -67,7 +69,8 @@ public final class Security {
                         Files.exists(certificate)
                                 ? Identity.read(certificate, with(files, KEY))
                                 : null);
-        sockets = socketsTrusting(ca.get(0));
+        trust = trusting(ca.get(0));
+        sockets = socketsOf(trust);
     }
 
     /** Returns what {@link Secrets#securing} has set for this process. */
@@ -89,7 +92,7 @@ public final class Security {
                 : null;
     }
 
-    private static SSLSocketFactory socketsTrusting(X509Certificate ca) {
+    private static TrustManagerFactory trusting(X509Certificate ca) {
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
@@ -97,10 +100,18 @@ public final class Security {
             TrustManagerFactory trust =
                     TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(store);
+            return trust;
+        } catch (GeneralSecurityException | IOException impossible) {
+            throw new IllegalStateException("every JDK has PKCS #12", impossible);
+        }
+    }
+
+    private static SSLSocketFactory socketsOf(TrustManagerFactory trust) {
+        try {
             SSLContext context = SSLContext.getInstance(TlsClient.PROTOCOL);
             context.init(null, trust.getTrustManagers(), null);
             return context.getSocketFactory();
-        } catch (GeneralSecurityException | IOException impossible) {
+        } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException("every JDK has TLS 1.3", impossible);
         }
     }
@@ -118,6 +129,11 @@ public final class Security {
     /** Returns null in a run without TLS. */
     public @Nullable TlsClient tls() {
         return tls;
+    }
+
+    /** Returns null in a run without TLS. */
+    public @Nullable TrustManagerFactory trust() {
+        return trust;
     }
 
     /** Returns a builder of the product's client, with TLS and credentials set. */

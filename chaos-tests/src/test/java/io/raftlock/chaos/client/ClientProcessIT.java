@@ -91,7 +91,8 @@ class ClientProcessIT {
         List<WorkloadKind> left = new ArrayList<>(List.of(WorkloadKind.values()));
         left.remove(WorkloadKind.SWEEP);
         // These need the configuration of a full run.
-        left.removeAll(List.of(WorkloadKind.REDIS_KEYS, WorkloadKind.OPERATOR));
+        left.removeAll(
+                List.of(WorkloadKind.REDIS_KEYS, WorkloadKind.REDISSON, WorkloadKind.OPERATOR));
         while (!left.isEmpty()) {
             List<WorkloadKind> now = left.subList(0, Math.min(AT_ONCE, left.size()));
             List<ClientProcess> running =
@@ -246,7 +247,7 @@ class ClientProcessIT {
             case MANY_KEYS, STEADY, SWEEP -> EnumSet.of(Action.TRY_LOCK, Action.RELEASE);
             case HOLDER_READS -> EnumSet.of(Action.TIMED_LOCK, Action.RELEASE);
             case RETRIES -> EnumSet.of(Action.TRY_LOCK, Action.RETRY, Action.RELEASE);
-            case REDIS_KEYS, OPERATOR ->
+            case REDIS_KEYS, REDISSON, OPERATOR ->
                     throw new IllegalArgumentException("this cluster cannot serve " + kind);
         };
     }

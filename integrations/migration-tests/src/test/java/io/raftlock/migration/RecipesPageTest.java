@@ -17,6 +17,7 @@ class RecipesPageTest {
         "switching.md, SwitchingLocks",
         "switching.md, SwitchingKeys",
         "switching.md, BothLockProviders",
+        "redisson.md, RedissonTokens",
         "coming-from.md, RaftLockExecutor"
     })
     void thePageHasTheTestedCode(String page, String type) throws IOException {

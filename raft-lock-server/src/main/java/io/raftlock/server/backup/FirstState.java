@@ -121,7 +121,8 @@ public final class FirstState {
                 /* sessions= */ List.of(),
                 sessionlessState.reservations(epochBase),
                 Deferred.NONE,
-                copy.keyLimits());
+                copy.keyLimits(),
+                /* receipts= */ List.of());
     }
 
     /**

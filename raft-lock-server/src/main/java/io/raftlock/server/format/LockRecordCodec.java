@@ -43,6 +43,7 @@ final class LockRecordCodec {
     private static final int HANDOVER = 1;
     private static final int HANDOVER_WITH_RESERVATION = 2;
     private static final int HANDOVER_WITH_VALUE = 3;
+    private static final int HANDOVER_WITH_COUNT = 4;
 
     private record ClaimId(SessionId session, long number) implements Comparable<ClaimId> {
         @Override
@@ -147,9 +148,14 @@ final class LockRecordCodec {
         }
         // Only a Redis key has a value.
         if (handover.value() != null) {
-            out.writeByte(HANDOVER_WITH_VALUE);
+            out.writeByte(handover.count() == 0 ? HANDOVER_WITH_VALUE : HANDOVER_WITH_COUNT);
             out.writeText(handover.client());
             out.writeValue(handover.value());
+            if (handover.count() > 0) {
+                Invariant.check(
+                        isFormatAtLeast(Snapshot.DISCARDS_FORMAT), "counts require a newer format");
+                out.writeInt(handover.count());
+            }
             return;
         }
         Grant replacedReservation = handover.takenUp();
@@ -241,6 +247,11 @@ final class LockRecordCodec {
         int kind = in.readByte();
         if (kind == HANDOVER_WITH_VALUE && !isReplacedReservation) {
             return Handover.ofKey(in.readSharedText(), in.readValue());
+        }
+        if (kind == HANDOVER_WITH_COUNT
+                && !isReplacedReservation
+                && isFormatAtLeast(Snapshot.DISCARDS_FORMAT)) {
+            return Handover.ofKey(in.readSharedText(), in.readValue()).withCount(in.readCount());
         }
         if (kind > (isReplacedReservation ? HANDOVER : HANDOVER_WITH_RESERVATION)) {
             throw new UnreadableException("unknown kind of handover " + kind);

@@ -14,6 +14,7 @@ import io.raftlock.server.lock.LatchRecord;
 import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.Recall;
+import io.raftlock.server.lock.Receipt;
 import io.raftlock.server.lock.SemaphoreLimit;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
@@ -78,6 +79,7 @@ public final class SnapshotCodec {
         if (hasRedisKeys(snapshot.format())) {
             DISK.writeFirst(out, snapshot.keyLimits(), keyLimitsComponentCount(snapshot.format()));
         }
+        writeReceipts(out, snapshot);
         out.writeChecksum();
         out.flush();
     }
@@ -157,7 +159,26 @@ public final class SnapshotCodec {
                 SnapshotPartsCodec.readDeferred(in, format),
                 hasRedisKeys(format)
                         ? DISK.readFirst(in, KeyLimits.class, keyLimitsComponentCount(format))
-                        : KeyLimits.NONE);
+                        : KeyLimits.NONE,
+                format >= Snapshot.DISCARDS_FORMAT
+                        ? readList(
+                                in.readCount(),
+                                () -> new Receipt(in.readLong(), in.readCount(), in.readLong()),
+                                keepRecords)
+                        : List.of());
+    }
+
+    private static void writeReceipts(FieldWriter out, Snapshot snapshot) throws IOException {
+        if (snapshot.format() < Snapshot.DISCARDS_FORMAT) {
+            Invariant.check(snapshot.receipts().isEmpty(), "receipts require a newer format");
+            return;
+        }
+        out.writeInt(snapshot.receipts().size());
+        for (Receipt receipt : snapshot.receipts()) {
+            out.writeLong(receipt.id());
+            out.writeInt(receipt.sender());
+            out.writeLong(receipt.deadlineMillis());
+        }
     }
 
     /** Writes the users, quotas, resized semaphores and latches. */

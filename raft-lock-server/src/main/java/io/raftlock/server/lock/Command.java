@@ -263,6 +263,10 @@ public sealed interface Command {
 
         @Override
         public int requiredFormat() {
+            if (request instanceof Request.Transact transact
+                    && transact.transaction().usesCounts()) {
+                return Snapshot.DISCARDS_FORMAT;
+            }
             return request instanceof Request.Transact transact
                             && transact.transaction().comparesVersions()
                     ? Snapshot.NESTING_FORMAT

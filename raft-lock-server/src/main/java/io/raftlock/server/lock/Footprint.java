@@ -14,8 +14,9 @@ import io.raftlock.protocol.RequestIds;
  * from the state and never affects how an entry is applied; the leader uses it to refuse new state.
  *
  * <p>Each size includes the entries in all indexes, assuming hash tables that have just grown. It
- * excludes users and quotas, which only administrators add, and the spare capacity of hash tables
- * and lists that have shrunk. {@code FootprintTest} compares the estimate with the real objects.
+ * excludes users and quotas, which only administrators add, {@link Receipts}, which have their own
+ * limit, and the spare capacity of hash tables and lists that have shrunk. {@code FootprintTest}
+ * compares the estimate with the real objects.
  */
 final class Footprint {
     static final int RECALL_BYTES = 104;
@@ -48,7 +49,7 @@ final class Footprint {
     private static final int HOLD_BYTES = 152;
     private static final int SHARED_HOLD_BYTES = 164;
     private static final int DEADLINE_BYTES = 72;
-    private static final int HANDOVER_BYTES = 32;
+    private static final int HANDOVER_BYTES = 40;
     private static final int KEY_BYTES = 8;
 
     private static final int WAIT_BYTES = 64;

@@ -5,6 +5,8 @@ import io.raftlock.protocol.LockName;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
+
 /**
  * A hold on a lock: either a granted {@link Claim} or a <i>reservation</i>, which keeps the lock
  * unavailable without a session. A session <i>takes up</i> a reservation by replacing it with a
@@ -66,6 +68,22 @@ public record Grant(
     /** Returns the value of a Redis key, or null for any other hold. */
     @Nullable Bytes value() {
         return handover == null ? null : handover.value();
+    }
+
+    /** Returns the count of a reentrant Redis key, or 0 for any other hold. */
+    int count() {
+        return handover == null ? 0 : handover.count();
+    }
+
+    /** Returns a copy of this Redis key with another count. */
+    Grant withCount(int count) {
+        return new Grant(
+                claim,
+                token,
+                sinceMillis,
+                deadlineMillis,
+                spare,
+                Objects.requireNonNull(handover).withCount(count));
     }
 
     /** Returns the client that created this Redis key, or null for any other hold. */

@@ -13,14 +13,23 @@ import org.jspecify.annotations.Nullable;
  * @param takenUp the reservation that the new hold replaced, kept so that cancelling the hold can
  *     restore it; null if this state belongs to a reservation
  * @param value the value if the reservation is a Redis key; otherwise null
+ * @param count how often the holder of a reentrant Redis key has acquired it; otherwise 0
  */
 public record Handover(
-        String client, long minEndMillis, @Nullable Grant takenUp, @Nullable Bytes value) {
+        String client,
+        long minEndMillis,
+        @Nullable Grant takenUp,
+        @Nullable Bytes value,
+        int count) {
     public Handover(String client, long minEndMillis, @Nullable Grant takenUp) {
-        this(client, minEndMillis, takenUp, null);
+        this(client, minEndMillis, takenUp, null, 0);
     }
 
     public static Handover ofKey(String client, Bytes value) {
-        return new Handover(client, 0, null, value);
+        return new Handover(client, 0, null, value, 0);
+    }
+
+    public Handover withCount(int newCount) {
+        return new Handover(client, minEndMillis, takenUp, value, newCount);
     }
 }

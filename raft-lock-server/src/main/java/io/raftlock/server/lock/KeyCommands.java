@@ -15,6 +15,7 @@ import io.raftlock.protocol.LockName;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,6 +31,7 @@ final class KeyCommands {
     private final Quotas quotas;
     private final Claims claims;
     private final Rules rules;
+    private final Receipts receipts = new Receipts();
     private KeyLimits limits = KeyLimits.NONE;
 
     KeyCommands(Locks locks, Quotas quotas, Claims claims, Rules rules) {
@@ -37,6 +39,10 @@ final class KeyCommands {
         this.locks = locks;
         this.quotas = quotas;
         this.claims = claims;
+    }
+
+    Receipts receipts() {
+        return receipts;
     }
 
     KeyLimits limits() {
@@ -85,7 +91,7 @@ final class KeyCommands {
             if (refusal == null && step.guard().admits(trueTests)) {
                 refusal = refusalFor(session, name, change, changes, bypassedLocks);
                 changes.add(change);
-                if (change.action() == Action.TAKE) {
+                if (change.action().takesFreeName()) {
                     keysToCreate.add(name);
                 }
             }
@@ -109,17 +115,20 @@ final class KeyCommands {
             requestedKeys.forEach(name -> claims.reports().failed(Claim.key(name)));
         }
         return new Outcome.Transacted(
-                new KeyResult(trueTests, !keysToCreate.isEmpty(), describe(transaction, oldKeys)));
+                new KeyResult(
+                        trueTests,
+                        !keysToCreate.isEmpty(),
+                        describe(transaction, oldKeys, claims.clockMillis())));
     }
 
     /**
      * Returns the result of a transaction that would succeed without changing anything, or else
-     * null. Also returns null if the transaction tests a TTL, because that requires the timestamp
-     * of a log entry.
+     * null. Also returns null if the transaction compares a TTL with a number, because that
+     * requires the timestamp of a log entry.
      */
-    @Nullable KeyResult dryRun(KeyTransaction transaction) {
+    @Nullable KeyResult dryRun(KeyTransaction transaction, long nowMillis) {
         for (KeyTransaction.Test test : transaction.tests()) {
-            if (test.check() == KeyTransaction.Check.TTL_BELOW) {
+            if (test.check() == KeyTransaction.Check.TTL_BELOW && test.millis() != Long.MAX_VALUE) {
                 return null;
             }
         }
@@ -132,7 +141,7 @@ final class KeyCommands {
         }
         List<@Nullable Grant> keys = new ArrayList<>(transaction.keys().size());
         transaction.keys().forEach(name -> keys.add(keyOf(name)));
-        return new KeyResult(trueTests, false, describe(transaction, keys));
+        return new KeyResult(trueTests, false, describe(transaction, keys, nowMillis));
     }
 
     /**
@@ -164,7 +173,14 @@ final class KeyCommands {
                             && test.equals(
                                     new KeyVersion(true, key.token(), key.deadlineMillis())
                                             .toTest(test.key()));
+            case COUNT_ABOVE ->
+                    key != null && valueOf(key).equals(test.value()) && key.count() > test.millis();
+            case HAS_RECEIPT -> receipts.contains(receiptId(test.value()));
         };
+    }
+
+    private static long receiptId(Bytes value) {
+        return new BigInteger(value.toArray()).longValue();
     }
 
     /** Whether the name is in use by any lock or latch, not necessarily a Redis key. */
@@ -194,6 +210,9 @@ final class KeyCommands {
     }
 
     private @Nullable Outcome refusalForExpiry(Action action, long millis) {
+        if (action == Action.KEEP_RECEIPT) {
+            return null;
+        }
         if (millis == NO_EXPIRY && action != Action.DELETE && action != Action.PROLONG) {
             return limits.allowsNoExpiry()
                     ? null
@@ -220,14 +239,16 @@ final class KeyCommands {
             List<Change> earlierChanges,
             List<LockName> bypassedLocks) {
         for (Change other : earlierChanges) {
-            if (other.key() == change.key()) {
+            if (other.key() == change.key()
+                    && (other.action() == Action.KEEP_RECEIPT)
+                            == (change.action() == Action.KEEP_RECEIPT)) {
                 return new Outcome.Refused(ErrorCode.MALFORMED);
             }
         }
         Grant key = keyOf(name);
         Outcome notHolder = new Outcome.Refused(ErrorCode.NOT_HOLDER);
         return switch (change.action()) {
-            case TAKE ->
+            case TAKE, TAKE_COUNTED ->
                     exists(name) && !bypassedLocks.contains(name)
                             ? new Outcome.Refused(ErrorCode.NOT_AVAILABLE)
                             : null;
@@ -237,6 +258,12 @@ final class KeyCommands {
                             ? notHolder
                             : refusalForExpiry(Action.EXPIRE, ttlMillis(key) + change.millis());
             case ADOPT -> mayAdopt(session, holdOf(name)) ? null : notHolder;
+            case INCREMENT ->
+                    key == null || key.count() == 0 || key.count() == Integer.MAX_VALUE
+                            ? notHolder
+                            : null;
+            case DECREMENT -> key == null || key.count() < 2 ? notHolder : null;
+            case KEEP_RECEIPT -> null;
         };
     }
 
@@ -255,6 +282,19 @@ final class KeyCommands {
         String client = session.usage().name();
         switch (change.action()) {
             case TAKE -> locks.add(newKey(position, name, client, change.value(), endMillis));
+            case TAKE_COUNTED ->
+                    locks.add(
+                            newKey(position, name, client, change.value(), endMillis).withCount(1));
+            case INCREMENT ->
+                    update(name, key -> key.withCount(key.count() + 1).withDeadline(endMillis));
+            case DECREMENT ->
+                    update(name, key -> key.withCount(key.count() - 1).withDeadline(endMillis));
+            case KEEP_RECEIPT ->
+                    receipts.keep(
+                            receiptId(change.value()),
+                            client + "@" + session.metadata().host(),
+                            change.millis(),
+                            claims.clockMillis());
             case REPLACE ->
                     update(name, key -> replaceValue(position, key, change.value(), endMillis));
             case DELETE -> claims.endKey(position, Objects.requireNonNull(holdOf(name)));
@@ -313,20 +353,28 @@ final class KeyCommands {
 
     /** Returns each key's value and TTL from before the transaction, and its current token. */
     private List<KeyResult.Key> describe(
-            KeyTransaction transaction, List<@Nullable Grant> oldKeys) {
+            KeyTransaction transaction, List<@Nullable Grant> oldKeys, long nowMillis) {
         List<KeyResult.Key> keys = new ArrayList<>(oldKeys.size());
         for (Grant oldKey : oldKeys) {
             Grant currentKey = keyOf(transaction.keys().get(keys.size()));
             keys.add(
                     new KeyResult.Key(
                             oldKey != null && transaction.readsValues()
-                                    ? valueOf(oldKey)
+                                    ? valueToReport(transaction, keys.size(), oldKey)
                                     : NO_VALUE,
-                            oldKey == null ? 0 : ttlMillis(oldKey),
+                            oldKey == null || !oldKey.hasDeadline()
+                                    ? NO_EXPIRY
+                                    : oldKey.deadlineMillis() - nowMillis,
                             currentKey == null || claims.isFromEarlierEpoch(currentKey.token())
                                     ? 0
                                     : currentKey.token()));
         }
         return keys;
+    }
+
+    private static Bytes valueToReport(KeyTransaction transaction, int index, Grant key) {
+        return transaction.testsCountOf(index)
+                ? new Bytes(BigInteger.valueOf(key.count()).toByteArray())
+                : valueOf(key);
     }
 }

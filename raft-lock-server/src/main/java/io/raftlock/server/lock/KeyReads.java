@@ -5,6 +5,7 @@ import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.KeyVersion;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionId;
 
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,15 @@ public final class KeyReads {
         return session != null && access.mayAcquire(session, names);
     }
 
+    /** Whether a user, or an anonymous caller if the name is null, may acquire the lock. */
+    public boolean mayUse(@Nullable String userName, LockName name) {
+        User user =
+                userName == null || !access.isOn()
+                        ? access.find(User.ANYONE.id())
+                        : access.find(userName);
+        return user != null && user.may(Right.Action.ACQUIRE, name.value());
+    }
+
     public KeyVersion version(LockName name, long nowMillis) {
         Lock lock = locks.find(name);
         Grant hold = lock == null ? null : lock.oldestGrant();
@@ -57,7 +67,9 @@ public final class KeyReads {
                 return null;
             }
         }
-        return mayUse(request.session(), transaction.keys()) ? keys.dryRun(transaction) : null;
+        return mayUse(request.session(), transaction.keys())
+                ? keys.dryRun(transaction, nowMillis)
+                : null;
     }
 
     /**

@@ -95,6 +95,7 @@ public final class LockStateMachine {
         snapshot.locks().forEach(this::restore);
         locks.deferred().addAll(snapshot.deferred().admissions());
         lockCommands.keys().setLimits(snapshot.keyLimits());
+        snapshot.receipts().forEach(lockCommands.keys().receipts()::add);
     }
 
     private void restore(LockRecord saved) {
@@ -229,7 +230,8 @@ public final class LockStateMachine {
                 sessions.snapshot(),
                 locks.snapshot(),
                 setPassing.snapshot(List.copyOf(locks.deferred())),
-                keyLimits());
+                keyLimits(),
+                lockCommands.keys().receipts().snapshot());
     }
 
     /** Returns the read-only queries on Redis keys. */

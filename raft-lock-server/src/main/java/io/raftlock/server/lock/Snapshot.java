@@ -18,6 +18,7 @@ import java.util.List;
  * @param locks the locks; the list may create a new record on each access
  * @param deferred the work that earlier log entries left for later ones
  * @param keyLimits the limits on the expiry of Redis keys
+ * @param receipts the receipts of Redis commands, oldest first
  */
 public record Snapshot(
         long appliedIndex,
@@ -33,7 +34,8 @@ public record Snapshot(
         List<SessionRecord> sessions,
         List<LockRecord> locks,
         Deferred deferred,
-        KeyLimits keyLimits) {
+        KeyLimits keyLimits,
+        List<Receipt> receipts) {
 
     /** The format that every version can read. */
     public static final int FIRST_FORMAT = 1;
@@ -60,7 +62,10 @@ public record Snapshot(
      */
     public static final int NESTING_FORMAT = 7;
 
-    /** The format that lets the leader discard old answers at the memory limit. */
+    /**
+     * The format that lets the leader discard old answers at the memory limit. It also added counts
+     * and receipts for Redis keys.
+     */
     public static final int DISCARDS_FORMAT = 8;
 
     /** The state before the first entry. */
@@ -134,7 +139,8 @@ public record Snapshot(
                 sessions,
                 locks,
                 Deferred.NONE,
-                KeyLimits.NONE);
+                KeyLimits.NONE,
+                List.of());
     }
 
     /** Returns an upper bound on all tokens granted up to this snapshot. */

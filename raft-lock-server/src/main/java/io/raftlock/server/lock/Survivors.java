@@ -93,7 +93,8 @@ public final class Survivors {
                                 handover.client(),
                                 remainingMillis(handover.minEndMillis()),
                                 null,
-                                handover.value()));
+                                handover.value(),
+                                handover.count()));
     }
 
     private long remainingMillis(long deadlineMillis) {

@@ -13,7 +13,7 @@ final class RefusalText {
             "the session ended because the cluster was restored after it was opened";
 
     static final String NODE_TOO_OLD =
-            "a node of the cluster is too old for this request: upgrade all nodes";
+            "a node of the cluster is too old for this request: upgrade all nodes, and run \"raft-lock finalize-upgrade\" if the log format is held";
 
     static final String FORMAT_UNKNOWN =
             "the leader does not know yet whether all nodes support this request; retry a little"

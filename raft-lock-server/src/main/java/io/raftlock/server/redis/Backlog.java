@@ -14,6 +14,9 @@ final class Backlog {
      */
     private static final int RESERVED_BYTES = 64 << 10;
 
+    /** A connection that has used up its reserve can still run one plan of this size at a time. */
+    private static final int SMALL_PLAN_BYTES = 2 << 10;
+
     /**
      * The heap overhead of a command. Each word (the command name or an argument) adds {@link
      * #WORD_BYTES}.
@@ -47,7 +50,7 @@ final class Backlog {
 
         /** Whether the next command may be parsed before earlier ones have been answered. */
         boolean hasRoomForPlans() {
-            return planBytes < RESERVED_BYTES;
+            return planBytes == 0 || (planBytes < RESERVED_BYTES && totalBytes < MAX_BYTES);
         }
 
         /**
@@ -56,7 +59,9 @@ final class Backlog {
          * @throws Refusal if there is no room for it
          */
         void addPlan(long size) {
-            if (size > RESERVED_BYTES && totalBytes + size > MAX_BYTES) {
+            if (size > SMALL_PLAN_BYTES
+                    && bytes + size > RESERVED_BYTES
+                    && totalBytes + size > MAX_BYTES) {
                 throw new Refusal(NODE_FULL.line());
             }
             planBytes += size;

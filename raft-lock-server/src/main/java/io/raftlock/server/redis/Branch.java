@@ -44,6 +44,7 @@ final class Branch {
     private final @Nullable Change[] changes = new Change[KeyTransaction.MAX_KEYS];
 
     private final Map<String, Integer> keysByWord = new HashMap<>(2);
+    private @Nullable Change receipt;
     private Guard assumptions;
 
     Branch(PlanContext context, Guard assumptions) {
@@ -60,14 +61,33 @@ final class Branch {
         return alternatives;
     }
 
+    /**
+     * Returns the net changes, once the script has ended.
+     *
+     * @throws UnsupportedScript if they leave a key in a state that no lock has
+     */
     List<Change> changes() {
         List<Change> netChanges = new ArrayList<>(1);
         for (Change change : changes) {
             if (change != null) {
+                requireValidCount(change);
                 netChanges.add(change);
             }
         }
+        if (receipt != null) {
+            netChanges.add(receipt);
+        }
         return netChanges;
+    }
+
+    private void requireValidCount(Change change) {
+        if (change.action().changesCount() && change.millis() == NO_EXPIRY) {
+            throw new UnsupportedScript("changes a count without setting an expiry");
+        }
+        if (change.action() == Action.DECREMENT
+                && !hadCountAbove(change.key(), change.value(), 1)) {
+            throw new UnsupportedScript("keeps a key whose count is 0");
+        }
     }
 
     /** Returns the index of the key that a command argument names. */
@@ -109,6 +129,18 @@ final class Branch {
     boolean hadPrefix(int key, String prefix) {
         return prefix.length() <= KeyTransaction.MAX_VALUE_BYTES
                 && assume(new Test(key, Check.VALUE_STARTS_WITH, Words.toValue(prefix), 0));
+    }
+
+    /** Whether the key was a hash whose only field had a count above the bound. */
+    boolean hadCountAbove(int key, Bytes field, long bound) {
+        return assume(new Test(key, Check.COUNT_ABOVE, field, bound));
+    }
+
+    boolean hadReceipt(int key, Bytes id) {
+        if (receipt != null) {
+            throw new UnsupportedScript("reads a receipt after writing one");
+        }
+        return assume(new Test(key, Check.HAS_RECEIPT, id, 0));
     }
 
     boolean hadVersion(int key, KeyVersion version) {
@@ -157,6 +189,10 @@ final class Branch {
         return change == null ? existed(key) : change.action() != Action.DELETE;
     }
 
+    boolean hasChanged(int key) {
+        return changes[key] != null;
+    }
+
     /** Whether the name is a Redis key. The Redis port may not change other locks. */
     boolean isKey(int key) {
         return changes[key] == null ? wasKey(key) : exists(key);
@@ -184,7 +220,12 @@ final class Branch {
     }
 
     private static boolean hasNewValue(Change change) {
-        return change.action() == Action.TAKE || change.action() == Action.REPLACE;
+        return change.action().takesFreeName() || change.action() == Action.REPLACE;
+    }
+
+    /** Whether the change writes a value or a count, to which a later expiry is added. */
+    private static boolean writesContent(Change change) {
+        return hasNewValue(change) || change.action().changesCount();
     }
 
     /** Returns the result of PTTL or TTL. */
@@ -197,6 +238,7 @@ final class Branch {
             boolean hadExpiry = hadTtlBelow(key, Long.MAX_VALUE);
             return hadExpiry ? new Ttl(key, 0, unitMillis) : (Object) (double) PERSISTENT;
         }
+        requireValidCount(change);
         if (change.action() == Action.PROLONG) {
             return new Ttl(key, change.millis(), unitMillis);
         }
@@ -218,6 +260,20 @@ final class Branch {
         changes[key] = new Change(key, existed(key) ? Action.REPLACE : Action.TAKE, value, millis);
     }
 
+    /** Creates or changes the count of a key that has not changed yet. An expiry must follow. */
+    void count(int key, Action action, Bytes field) {
+        changes[key] = new Change(key, action, field, NO_EXPIRY);
+    }
+
+    /** Leaves a receipt for the change to a key. */
+    void keepReceipt(int key, Bytes id, long millis) {
+        if (receipt != null || !hasChanged(key)) {
+            throw new UnsupportedScript(
+                    "writes a receipt other than once, after changing its lock");
+        }
+        receipt = new Change(key, Action.KEEP_RECEIPT, id, millis);
+    }
+
     /** Deletes a key. The name must be known to be a Redis key. */
     void delete(int key) {
         changes[key] = existed(key) ? new Change(key, Action.DELETE, NO_VALUE, 0) : null;
@@ -227,7 +283,7 @@ final class Branch {
     void expire(int key, long millis) {
         Change earlierChange = changes[key];
         changes[key] =
-                earlierChange != null && hasNewValue(earlierChange)
+                earlierChange != null && writesContent(earlierChange)
                         ? new Change(key, earlierChange.action(), earlierChange.value(), millis)
                         : new Change(key, Action.EXPIRE, NO_VALUE, millis);
     }
@@ -241,7 +297,7 @@ final class Branch {
         if (ttl.key() != key
                 || ttl.unitMillis() != 1
                 || ttl.addedMillis() < 0
-                || (earlierChange != null && hasNewValue(earlierChange))) {
+                || (earlierChange != null && writesContent(earlierChange))) {
             throw new UnsupportedScript("uses a TTL other than by comparing it or adding to it");
         }
         changes[key] = new Change(key, Action.PROLONG, NO_VALUE, ttl.addedMillis());

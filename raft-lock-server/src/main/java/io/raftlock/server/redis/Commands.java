@@ -17,39 +17,6 @@ import java.util.function.Supplier;
 
 /** Parses one connection's commands into tasks, and holds the connection's settings. */
 final class Commands {
-    /**
-     * The Redis version reported to clients: the first in which both SET and DELEX support the IFEQ
-     * option. Libraries choose commands based on the reported version.
-     */
-    private static final String REDIS_VERSION = "8.4.0";
-
-    private static final String INFO =
-            String.join(
-                    "\r\n",
-                    "# Server",
-                    "redis_version:" + REDIS_VERSION,
-                    "server_name:raft-lock",
-                    "redis_mode:standalone",
-                    "",
-                    "# Persistence",
-                    "loading:0",
-                    "",
-                    "# Replication",
-                    "role:master",
-                    "connected_slaves:0",
-                    "",
-                    "# Cluster",
-                    "cluster_enabled:0",
-                    "");
-
-    /** A master with a replication offset of 0 and no replicas. */
-    private static final Reply ROLE =
-            new Reply.Array(
-                    List.of(
-                            new Reply.Bulk("master"),
-                            new Reply.Int(0),
-                            new Reply.Array(List.of())));
-
     private static final Set<String> COMMANDS_ENDING_MULTI = Set.of("EXEC", "DISCARD", "QUIT");
 
     /** The services and settings that all connections of the Redis port share. */
@@ -58,6 +25,7 @@ final class Commands {
             Scripts scripts,
             RedisMetrics metrics,
             Sentinel.Service service,
+            LockChannels channels,
             int databases) {}
 
     /** Receives notifications of changes in a connection's state. */
@@ -65,8 +33,11 @@ final class Commands {
         /** Called when the leader first accepts this connection's caller. */
         void onAuthenticated();
 
-        /** Called when the connection subscribes to a Sentinel channel. */
+        /** Called when the connection subscribes to a channel. */
         void onSubscribed();
+
+        /** Called with a message from the channel of a lock. */
+        void onWakeUp(Reply message);
     }
 
     private final Shared shared;
@@ -74,6 +45,7 @@ final class Commands {
     private final Events events;
     private final Multi multi;
     private final Sentinel sentinel;
+    private final LockSubscriber locks;
     private RedisCaller caller;
     private int respVersion = 2;
     private Reply clientName = Reply.NIL;
@@ -89,6 +61,7 @@ final class Commands {
         this.events = events;
         multi = new Multi(shared.scripts());
         sentinel = new Sentinel(shared.service());
+        locks = new LockSubscriber(shared.channels(), shared.upstreams(), events);
         caller = new RedisCaller(host, null);
     }
 
@@ -119,10 +92,12 @@ final class Commands {
 
     /**
      * Stops any {@code RAFTLOCK.ACQUIRE} that is waiting for its lock, and prevents later ones from
-     * waiting. Called when the connection will receive no more commands.
+     * waiting. Also ends the subscriptions to locks. Called when the connection will receive no
+     * more commands.
      */
     void abandonWaits() {
         isInputClosed = true;
+        locks.close();
         if (latestAcquire != null) {
             latestAcquire.abandon();
         }
@@ -160,23 +135,23 @@ final class Commands {
      *
      * @throws Refusal if the command is invalid or unsupported
      */
-    Task parse(List<String> words) {
+    Task parse(List<String> words, long arrivalNanos) {
         String command = Words.upper(words.get(0));
         if (multi.isOpen() && !COMMANDS_ENDING_MULTI.contains(command)) {
             return Task.done(multi.queue(command, words));
         }
         return KeyCalls.isCommand(command)
-                ? transact(Plan.ofCommand(names, words))
-                : parseOtherCommand(command, words);
+                ? transact(Plan.ofCommand(names, words), arrivalNanos)
+                : parseOtherCommand(command, words, arrivalNanos);
     }
 
-    private Task parseOtherCommand(String command, List<String> words) {
+    private Task parseOtherCommand(String command, List<String> words, long arrivalNanos) {
         return switch (command) {
-            case "EVAL", "EVALSHA" -> transact(new Plan(names, shared.scripts().evaluator(words)));
+            case "EVAL", "EVALSHA" -> eval(shared.scripts().evaluator(words), arrivalNanos);
             case "WATCH" -> watch(multi.beginWatch(words, names));
             case "UNWATCH" -> runAndReplyOk(multi::reset);
             case "MULTI" -> runAndReplyOk(multi::begin);
-            case "EXEC" -> exec();
+            case "EXEC" -> exec(arrivalNanos);
             case "DISCARD" -> {
                 if (!multi.isOpen()) {
                     throw new Refusal("ERR DISCARD without MULTI");
@@ -184,10 +159,13 @@ final class Commands {
                 yield runAndReplyOk(multi::reset);
             }
             case "SENTINEL" -> sentinel.command(words);
-            case "SUBSCRIBE", "PSUBSCRIBE" -> sentinel.subscribe(words, events::onSubscribed);
-            case "UNSUBSCRIBE", "PUNSUBSCRIBE" -> sentinel.unsubscribe(words);
+            case "SUBSCRIBE", "PSUBSCRIBE" -> subscribe(words);
+            case "UNSUBSCRIBE" ->
+                    locks.isSubscribed()
+                            ? Task.done(locks.unsubscribe(words))
+                            : sentinel.unsubscribe(words);
+            case "PUNSUBSCRIBE" -> sentinel.unsubscribe(words);
             case "SCRIPT" -> Task.done(shared.scripts().handleScriptCommand(words));
-            case "RAFTLOCK.TOKEN" -> token(words);
             case "RAFTLOCK.ACQUIRE" -> acquire(new QueuedAcquire(shared.upstreams(), names, words));
             case "HELLO" -> hello(words);
             case "AUTH" -> auth(words);
@@ -198,8 +176,8 @@ final class Commands {
             }
             case "SELECT" -> select(words);
             case "CLIENT" -> Task.done(client(words));
-            case "INFO" -> Task.done(new Reply.Bulk(INFO));
-            case "ROLE" -> Task.done(ROLE);
+            case "INFO" -> Task.done(new Reply.Bulk(ServerInfo.INFO));
+            case "ROLE" -> Task.done(ServerInfo.ROLE);
             case "QUIT" -> Task.exclusive(this::quit);
             case "CLUSTER", "READONLY", "ASKING" ->
                     throw new Refusal(
@@ -230,16 +208,23 @@ final class Commands {
                                         }));
     }
 
-    private Task exec() {
+    private Task eval(Scripts.Invocation script, long arrivalNanos) {
+        Renewal renewal = Renewal.of(names, script);
+        return renewal == null
+                ? transact(new Plan(names, script), arrivalNanos)
+                : renewal.toTask(part -> send(part, arrivalNanos));
+    }
+
+    private Task exec(long arrivalNanos) {
         Function<Refusal, Reply> refusalReply = multi.refusalReply();
         try {
-            return transact(multi.exec(names)).withRefusalReply(refusalReply);
+            return transact(multi.exec(names), arrivalNanos).withRefusalReply(refusalReply);
         } catch (Refusal refusal) {
             return Task.failed(refusal).withRefusalReply(refusalReply);
         }
     }
 
-    private Task transact(Plan plan) {
+    private Task transact(Plan plan, long arrivalNanos) {
         KeyTransaction transaction = plan.transaction();
         if (transaction.keys().isEmpty()) {
             return Task.done(plan.reply(new KeyResult(0, false, List.of())));
@@ -247,17 +232,34 @@ final class Commands {
         return new Task(
                 transaction.keys(),
                 /* isExclusive= */ false,
-                () ->
-                        shared.upstreams()
-                                .of(caller)
-                                .transact(transaction)
-                                .thenApply(
-                                        result -> {
-                                            markAuthenticated();
-                                            return plan.reply(result);
-                                        }),
+                () -> send(plan, arrivalNanos),
                 Refusal::reply,
                 plan.bytes());
+    }
+
+    private CompletableFuture<Reply> send(Plan plan, long arrivalNanos) {
+        KeyTransaction transaction = plan.transaction();
+        CompletableFuture<KeyResult> result =
+                CountedCall.changesCount(transaction)
+                        ? new CountedCall(shared.upstreams(), arrivalNanos, () -> isInputClosed)
+                                .transact(caller, transaction)
+                        : shared.upstreams().of(caller).transact(transaction);
+        return result.thenApply(
+                done -> {
+                    markAuthenticated();
+                    return plan.reply(done);
+                });
+    }
+
+    private Task subscribe(List<String> words) {
+        if (!sentinel.isSubscribed() && LockSubscriber.isSubscriptionToLocks(words)) {
+            return Task.exclusive(() -> locks.subscribe(words, caller, names));
+        }
+        if (locks.isSubscribed()) {
+            throw Refusal.byPolicy(
+                    "this connection waits for locks: use another one for other channels");
+        }
+        return sentinel.subscribe(words, events::onSubscribed);
     }
 
     private void markAuthenticated() {
@@ -265,19 +267,6 @@ final class Commands {
             isAuthenticated = true;
             events.onAuthenticated();
         }
-    }
-
-    private Task token(List<String> words) {
-        Words.requireCount(words, 3, 3);
-        return transact(
-                new Plan(
-                        names,
-                        branch -> {
-                            int key = branch.key(words.get(1));
-                            return branch.hadValue(key, words.get(2))
-                                    ? new LuaValues.Token(key)
-                                    : false;
-                        }));
     }
 
     private Task acquire(QueuedAcquire acquire) {
@@ -322,15 +311,7 @@ final class Commands {
 
     private Reply completeHello(int newVersion) {
         respVersion = newVersion;
-        return new Reply.Pairs(
-                List.of(
-                        new Reply.Bulk("server"), new Reply.Bulk("redis"),
-                        new Reply.Bulk("version"), new Reply.Bulk(REDIS_VERSION),
-                        new Reply.Bulk("proto"), new Reply.Int(respVersion),
-                        new Reply.Bulk("id"), new Reply.Int(id),
-                        new Reply.Bulk("mode"), new Reply.Bulk("standalone"),
-                        new Reply.Bulk("role"), new Reply.Bulk("master"),
-                        new Reply.Bulk("modules"), new Reply.Array(List.of())));
+        return ServerInfo.hello(respVersion, id);
     }
 
     private Task auth(List<String> words) {
@@ -367,7 +348,7 @@ final class Commands {
      */
     private Task ping(List<String> words) {
         Words.requireCount(words, 1, 2);
-        if (sentinel.isSubscribed() && respVersion == 2) {
+        if ((sentinel.isSubscribed() || locks.isSubscribed()) && respVersion == 2) {
             Reply text = new Reply.Bulk(words.size() == 1 ? "" : words.get(1));
             return Task.done(new Reply.Array(List.of(new Reply.Bulk("pong"), text)));
         }

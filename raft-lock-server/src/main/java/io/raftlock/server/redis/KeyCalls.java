@@ -4,6 +4,7 @@ import static io.raftlock.protocol.KeyTransaction.NO_EXPIRY;
 
 import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.KeyTransaction.Action;
 import io.raftlock.server.redis.LuaValues.Status;
 
 import org.jspecify.annotations.Nullable;
@@ -25,15 +26,29 @@ import java.util.function.IntPredicate;
 final class KeyCalls {
     private static final Set<String> COMMANDS =
             Set.of(
-                    "SET", "SETNX", "GET", "MGET", "EXISTS", "TTL", "PTTL", "EXPIRE", "PEXPIRE",
-                    "DEL", "UNLINK", "DELEX", "GETDEL");
+                    "SET",
+                    "SETNX",
+                    "GET",
+                    "MGET",
+                    "EXISTS",
+                    "TTL",
+                    "PTTL",
+                    "EXPIRE",
+                    "PEXPIRE",
+                    "DEL",
+                    "UNLINK",
+                    "DELEX",
+                    "GETDEL",
+                    "HEXISTS",
+                    "HGET",
+                    "RAFTLOCK.TOKEN");
 
     /**
      * Commands that are useful for locking only in combination with others, in a script or a
      * transaction.
      */
     private static final Set<String> ONLY_IN_SCRIPTS =
-            Set.of("SETEX", "PSETEX", "MSET", "MSETNX", "GETRANGE", "SELECT");
+            Set.of("SETEX", "PSETEX", "MSET", "MSETNX", "GETRANGE", "SELECT", "HINCRBY");
 
     private static final long SECOND_MILLIS = 1_000;
 
@@ -90,6 +105,7 @@ final class KeyCalls {
         return switch (command) {
             case "TTL" -> branch.ttlForReply(singleKey(), SECOND_MILLIS);
             case "PTTL" -> branch.ttlForReply(singleKey(), 1);
+            case "HGET" -> hasField(3) ? new LuaValues.StoredCount(key(1)) : false;
             default -> run();
         };
     }
@@ -110,12 +126,53 @@ final class KeyCalls {
             case "PTTL" -> branch.ttl(singleKey(), 1);
             case "EXPIRE" -> expire(SECOND_MILLIS);
             case "PEXPIRE" -> expire(1);
-            case "DEL", "UNLINK" -> countKeys(this::delete);
+            case "DEL", "UNLINK" -> isReceiptDeletion() ? 0.0 : countKeys(this::delete);
+            case "HEXISTS" -> hasField(3) ? 1.0 : 0.0;
+            case "HINCRBY" -> changeCount();
+            case "HGET" -> throw new UnsupportedScript("calls HGET");
+            case "RAFTLOCK.TOKEN" -> token();
             case "GETDEL" -> getAndDelete();
             case "SELECT" -> select();
             case "DELEX" -> deleteIfEqual();
             default -> throw Refusal.notALockCommand(command);
         };
+    }
+
+    /**
+     * A receipt outlives its client's DEL, since a delayed copy of the release may still arrive.
+     */
+    private boolean isReceiptDeletion() {
+        return arguments.size() == 2 && RedissonNames.isReceipt(word(1));
+    }
+
+    /** Whether the key is a hash with the given field. Its only field is the key's value. */
+    private boolean hasField(int words) {
+        requireCount(words, words);
+        if (branch.hasChanged(key(1))) {
+            throw new UnsupportedScript("calls %s on a key that it has changed".formatted(command));
+        }
+        return branch.hadCountAbove(key(1), Words.toValue(word(2)), 0);
+    }
+
+    private Object changeCount() {
+        boolean isHolder = hasField(4);
+        int key = key(1);
+        Bytes field = Words.toValue(word(2));
+        long amount = Words.integer(word(3));
+        if (isHolder && Math.abs(amount) == 1) {
+            branch.count(key, amount == 1 ? Action.INCREMENT : Action.DECREMENT, field);
+            return new LuaValues.Count(key, field, amount);
+        }
+        if (amount != 1 || branch.exists(key)) {
+            throw new UnsupportedScript("uses a hash other than to count the holds of one owner");
+        }
+        branch.count(key, Action.TAKE_COUNTED, field);
+        return 1.0;
+    }
+
+    private Object token() {
+        requireCount(3, 3);
+        return hasValue(key(1), word(2)) ? new LuaValues.Token(key(1)) : false;
     }
 
     private Object set() {

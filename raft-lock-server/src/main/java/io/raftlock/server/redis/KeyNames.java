@@ -20,9 +20,13 @@ record KeyNames(int database) {
     /**
      * Returns the lock name for a key.
      *
-     * @throws Refusal if the name would be too long
+     * @throws Refusal if the name would be too long, or is reserved
      */
     LockName lockNameOf(String key) {
+        if (RedissonNames.isReceipt(key)) {
+            throw Refusal.byPolicy(
+                    "this key has the form of Redisson's unlock receipts, so it cannot name a lock: use another key");
+        }
         String prefix = database == 0 ? "" : "redis-db" + database + "/";
         try {
             return new LockName(prefix + text(key));

@@ -42,7 +42,10 @@ final class LuaLibrary {
     /** The execution path being evaluated, with its assumptions about the keys. */
     private final Branch branch;
 
-    LuaLibrary(Branch branch) {
+    private final List<String> keys;
+
+    LuaLibrary(Branch branch, List<String> keys) {
+        this.keys = keys;
         this.branch = branch;
     }
 
@@ -69,8 +72,11 @@ final class LuaLibrary {
     }
 
     private Object runCommand(List<Object> arguments) {
-        KeyCalls.requireAllowedInScripts(
-                LuaValues.text(arguments.isEmpty() ? NIL : arguments.get(0)));
+        String command = Words.upper(LuaValues.text(arguments.isEmpty() ? NIL : arguments.get(0)));
+        if (!keys.isEmpty() && ReleaseCalls.isBookkeeping(command, arguments)) {
+            return new ReleaseCalls(branch, keys.get(0)).run(command, arguments);
+        }
+        KeyCalls.requireAllowedInScripts(command);
         return new KeyCalls(branch, arguments).run();
     }
 
@@ -128,6 +134,9 @@ final class LuaLibrary {
     }
 
     private static Object insert(List<Object> arguments) {
+        if (arguments.size() == 2 && arguments.get(0) instanceof LuaValues.AppendOnly list) {
+            return insert(List.of(list.table(), arguments.get(1)));
+        }
         if (arguments.size() == 2 && arguments.get(0) instanceof Table table) {
             table.set(table.length() + 1L, arguments.get(1));
             return NIL;

@@ -1,5 +1,6 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.server.redis.LuaValues.Count;
 import io.raftlock.server.redis.LuaValues.Prefix;
 import io.raftlock.server.redis.LuaValues.StoredValue;
 import io.raftlock.server.redis.LuaValues.Ttl;
@@ -9,7 +10,7 @@ import io.raftlock.server.redis.LuaValues.Ttl;
  * depends on a key follows the assumptions of the current execution path, the {@link Branch}.
  */
 final class LuaOperators {
-    private static final int MAX_STRING_BYTES = 1_024;
+    static final int MAX_STRING_BYTES = 1_024;
 
     private final Branch branch;
 
@@ -98,8 +99,8 @@ final class LuaOperators {
         if (left instanceof Prefix prefix) {
             return right instanceof String value && prefixEquals(prefix, value);
         }
-        if (left instanceof Ttl ttl) {
-            return right instanceof Double && !isLess(ttl, right) && !isLess(right, ttl);
+        if (isSymbolic(left)) {
+            return right instanceof Double && !isLess(left, right) && !isLess(right, left);
         }
         if (left instanceof Double one && right instanceof Double other) {
             return one.doubleValue() == other.doubleValue();
@@ -109,7 +110,11 @@ final class LuaOperators {
 
     /** Whether the value depends on a key's state, which is unknown during evaluation. */
     private static boolean isSymbolic(Object value) {
-        return value instanceof StoredValue || value instanceof Prefix || value instanceof Ttl;
+        return value instanceof StoredValue
+                || value instanceof Prefix
+                || value instanceof Ttl
+                || value instanceof Count
+                || value instanceof LuaValues.Token;
     }
 
     private boolean prefixEquals(Prefix prefix, String value) {
@@ -131,8 +136,19 @@ final class LuaOperators {
         if (left instanceof Double bound && right instanceof Ttl ttl) {
             return !isBelow(ttl, Math.floor(bound) + 1);
         }
+        if (left instanceof Count count && right instanceof Double bound) {
+            return !isAbove(count, Math.ceil(bound) - 1);
+        }
+        if (left instanceof Double bound && right instanceof Count count) {
+            return isAbove(count, Math.floor(bound));
+        }
         throw new UnsupportedScript(
-                "uses < or > on something other than two numbers, or a number and a TTL");
+                "uses < or > on something other than two numbers, or a number and a TTL or a count");
+    }
+
+    private boolean isAbove(Count count, double bound) {
+        return branch.hadCountAbove(
+                count.key(), count.field(), LuaValues.wholeNumber(bound) - count.added());
     }
 
     private boolean isBelow(Ttl ttl, double bound) {

@@ -1,5 +1,7 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.protocol.Bytes;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -104,12 +106,24 @@ final class LuaValues {
      */
     record StoredTtl(Ttl ifExpiring) {}
 
+    /** The result of HINCRBY on a key that is known to have the field: its count plus an amount. */
+    record Count(int key, Bytes field, long added) {}
+
+    /** The result of HGET on a key that is known to have the field. Scripts never see it. */
+    record StoredCount(int key) {}
+
+    /** A list to which a script can only append; see {@link Renewal}. */
+    record AppendOnly(Table table) {}
+
     /** The fencing token of a key. */
     record Token(int key) {}
 
     /** Converts a value as {@code tonumber} does, returning {@link #NIL} if it is not numeric. */
     static Object toNumber(Object value) {
-        if (value instanceof Double || value instanceof Ttl) {
+        if (value instanceof Double
+                || value instanceof Ttl
+                || value instanceof Count
+                || value instanceof Token) {
             return value;
         }
         if (value instanceof StoredValue || value instanceof Prefix) {

@@ -62,13 +62,34 @@ final class LuaWalk {
         this.arguments = new Table(arguments);
         branch.spendSteps(keys.size() + arguments.size());
         operators = new LuaOperators(branch);
-        library = new LuaLibrary(branch);
+        library = new LuaLibrary(branch, keys);
     }
 
     /** Returns the result of a script, or of the body of a function. */
     Object resultOf(Lua.Block body) {
         Object result = run(body);
         return result == null ? NIL : result;
+    }
+
+    /**
+     * Runs one iteration of a loop, and returns what it appends to the list with the given name.
+     * That list, KEYS and ARGV are all that iterations share, so this refuses any other use of the
+     * list, any change to the two tables, and leaving the loop.
+     */
+    Table resultOfIteration(String listName, Lua.ForRange loop, int index) {
+        Table appended = new Table(List.of());
+        Object list = new LuaValues.AppendOnly(appended);
+        Variable listVariable = new Variable(listName, list, null);
+        scope = listVariable;
+        List<Object> keysBefore = List.copyOf(keys.elements());
+        List<Object> argumentsBefore = List.copyOf(arguments.elements());
+        if (run(loop.body(), List.of(loop.name()), List.of((double) index)) != null
+                || !listVariable.value.equals(list)
+                || !keys.elements().equals(keysBefore)
+                || !arguments.elements().equals(argumentsBefore)) {
+            throw new UnsupportedScript("has a loop whose iterations depend on each other");
+        }
+        return appended;
     }
 
     /**

@@ -25,7 +25,7 @@ final class Master {
     /** How long to wait for the address; longer than an election takes. */
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-    private static final RedisCaller SENTINEL_CALLER = new RedisCaller("sentinel", null);
+    static final RedisCaller SENTINEL_CALLER = new RedisCaller("sentinel", null);
 
     private final GatewayNode node;
     private final GatewayPlatform platform;

@@ -43,6 +43,8 @@ final class OpenConnections {
     private final Map<RedisConnection, Long> openedAtNanos = new LinkedHashMap<>();
 
     private final Set<RedisConnection> subscribers = new LinkedHashSet<>();
+    private long lastTickNanos;
+    private long previousTickNanos;
     private long leaderSeenNanos;
     private @Nullable HostPort lastMaster;
     private long masterChangedNanos;
@@ -72,8 +74,18 @@ final class OpenConnections {
         openedAtNanos.put(connection, platform.nanoTime());
         if (!isTicking) {
             leaderSeenNanos = platform.nanoTime();
+            lastTickNanos = leaderSeenNanos;
+            previousTickNanos = leaderSeenNanos;
             scheduleTick();
         }
+    }
+
+    /**
+     * Returns the earliest time at which a command that is read now can have arrived. Sockets are
+     * read between any two ticks, so this includes the time for which the process was paused.
+     */
+    long earliestArrivalNanos() {
+        return previousTickNanos;
     }
 
     /** Registers a subscriber, and returns whether it should be protected from eviction. */
@@ -98,6 +110,8 @@ final class OpenConnections {
     private void tick() {
         try {
             long nowNanos = platform.nanoTime();
+            previousTickNanos = lastTickNanos;
+            lastTickNanos = nowNanos;
             if (!node.leadership().leaderId().isEmpty()) {
                 leaderSeenNanos = nowNanos;
                 publishMasterChange(nowNanos);

@@ -7,8 +7,10 @@ import io.raftlock.protocol.KeyTransaction.Check;
 import io.raftlock.protocol.KeyTransaction.Guard;
 import io.raftlock.protocol.KeyTransaction.Step;
 
+import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -45,6 +47,7 @@ final class Plan {
     private final PlanContext context;
     private final List<Outcome> outcomes = new ArrayList<>(2);
     private final KeyTransaction transaction;
+    private final BitSet keysWithReturnedValue = new BitSet();
     private boolean readsValues;
     private int replyElements;
     private long replyBytes;
@@ -56,7 +59,11 @@ final class Plan {
      * @throws Refusal if a branch would fail or is unsupported
      */
     Plan(KeyNames names, Function<Branch, Object> evaluator) {
-        context = new PlanContext(names);
+        this(names, PlanContext.MAX_STEPS, evaluator);
+    }
+
+    Plan(KeyNames names, int maxSteps, Function<Branch, Object> evaluator) {
+        context = new PlanContext(names, maxSteps);
         Map<Change, Set<Guard>> guardsByChange = new LinkedHashMap<>();
         Deque<Guard> unexploredBranches = new ArrayDeque<>(List.of(Guard.ALWAYS));
         while (!unexploredBranches.isEmpty()) {
@@ -64,9 +71,10 @@ final class Plan {
             context.spendSteps(1);
             replyElements = 0;
             ReplyBuilder replyBuilder = replyBuilder(branch, evaluator.apply(branch), 0);
+            List<Change> changes = branch.changes();
             outcomes.add(new Outcome(branch.assumptions(), replyBuilder));
             unexploredBranches.addAll(branch.alternatives());
-            for (Change change : branch.changes()) {
+            for (Change change : changes) {
                 merge(
                         guardsByChange.computeIfAbsent(change, any -> new LinkedHashSet<>()),
                         branch.assumptions());
@@ -79,6 +87,9 @@ final class Plan {
             throw new UnsupportedScript("has too many conditions");
         }
         transaction = new KeyTransaction(context.keys(), context.tests(), steps, readsValues);
+        if (readsValues && keysWithReturnedValue.stream().anyMatch(transaction::testsCountOf)) {
+            throw new UnsupportedScript("uses one key both as a string and as a hash");
+        }
     }
 
     static Plan ofCommand(KeyNames names, List<String> words) {
@@ -108,6 +119,13 @@ final class Plan {
         replyBytes += ELEMENT_BYTES + textLength(value);
         if (value instanceof LuaValues.StoredValue stored) {
             return valueBuilder(branch, stored.key());
+        }
+        if (value instanceof LuaValues.StoredCount count) {
+            readsValues = true;
+            return result ->
+                    new Reply.Bulk(
+                            new BigInteger(result.keys().get(count.key()).value().toArray())
+                                    .toString());
         }
         if (value instanceof LuaValues.StoredTtl stored) {
             return ttlBuilder(branch, stored.ifExpiring());
@@ -145,6 +163,7 @@ final class Plan {
         Predicate<KeyResult> exists = branch.forReply(key, Check.EXISTS, 0);
         Predicate<KeyResult> isKey = branch.forReply(key, Check.IS_KEY, 0);
         readsValues = true;
+        keysWithReturnedValue.set(key);
         return result -> {
             if (!exists.test(result)) {
                 return Reply.NIL;
@@ -189,7 +208,7 @@ final class Plan {
         } else if (value.equals(false) || value == LuaValues.NIL) {
             return Reply.NIL;
         }
-        throw new UnsupportedScript("returns a function or a part of a value");
+        throw new UnsupportedScript("returns a function, a count or a part of a value");
     }
 
     /** Returns the estimated heap usage of the replies that were prepared for all branches. */

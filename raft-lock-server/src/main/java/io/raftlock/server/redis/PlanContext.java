@@ -21,9 +21,10 @@ final class PlanContext {
     private final KeyNames names;
     private final List<LockName> keys = new ArrayList<>(1);
     private final List<Test> tests = new ArrayList<>(2);
-    private int stepsLeft = MAX_STEPS;
+    private int stepsLeft;
 
-    PlanContext(KeyNames names) {
+    PlanContext(KeyNames names, int maxSteps) {
+        stepsLeft = maxSteps;
         this.names = names;
     }
 
@@ -120,10 +121,17 @@ final class PlanContext {
 
     /** Whether {@code test} must pass if {@code premise} passes on the same key. */
     private static boolean implies(Test premise, Test test) {
+        if (premise.check() == Check.HAS_RECEIPT) {
+            return premise.equals(test);
+        }
         return switch (test.check()) {
             case EXISTS -> true;
             case IS_KEY -> premise.check() != Check.EXISTS;
-            case VALUE_IS, VERSION_IS -> premise.equals(test);
+            case VALUE_IS, VERSION_IS, HAS_RECEIPT -> premise.equals(test);
+            case COUNT_ABOVE ->
+                    premise.check() == Check.COUNT_ABOVE
+                            && premise.value().equals(test.value())
+                            && premise.millis() >= test.millis();
             case VALUE_STARTS_WITH ->
                     isValueTest(premise) && premise.value().startsWith(test.value());
             case TTL_BELOW ->

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Runs one connection's commands, and replies in order. A command starts once all earlier commands
@@ -50,8 +51,11 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private static final int MAX_CONSECUTIVE_REFUSALS = 4_096;
 
     private static final String TOO_LARGE =
-            "a command may have at most %d bytes and %d words: raft-lock keeps locks and is not a cache"
-                    .formatted(RespDecoder.MAX_COMMAND_BYTES, RespDecoder.MAX_WORDS);
+            "a command may have at most %d bytes and %d words, or %d bytes if it runs a script: raft-lock keeps locks and is not a cache"
+                    .formatted(
+                            RespDecoder.MAX_COMMAND_BYTES,
+                            RespDecoder.MAX_WORDS,
+                            RespDecoder.MAX_EVAL_BYTES);
 
     /**
      * An entry in the reply queue, normally for one command. If {@code command} is null, the slot
@@ -62,6 +66,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         final RespDecoder.@Nullable Command command;
         final int size;
         long planBytes;
+        long arrivalNanos;
         int count = 1;
         @Nullable Task task;
         @Nullable Reply reply;
@@ -88,6 +93,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     /** This connection's share of the node's limit on unanswered commands. */
     private final Backlog.Share backlog;
 
+    /** The earliest time at which a command that is read now can have arrived. */
+    private final LongSupplier arrivalNanos;
+
     private final RedisMetrics metrics;
     private final ArrayDeque<Slot> unansweredSlots = new ArrayDeque<>();
     private final Queue<Slot> unstartedSlots = new ArrayDeque<>();
@@ -103,7 +111,12 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private boolean isReadingMulti;
 
     RedisConnection(
-            Channel channel, Commands commands, Backlog.Share backlog, RedisMetrics metrics) {
+            Channel channel,
+            Commands commands,
+            Backlog.Share backlog,
+            RedisMetrics metrics,
+            LongSupplier arrivalNanos) {
+        this.arrivalNanos = arrivalNanos;
         this.channel = channel;
         this.commands = commands;
         this.backlog = backlog;
@@ -124,6 +137,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                     name.equals("MULTI")
                             || (isReadingMulti && !name.equals("EXEC") && !name.equals("DISCARD"));
             Slot slot = new Slot(command, size);
+            slot.arrivalNanos = arrivalNanos.getAsLong();
             unansweredSlots.add(slot);
             unstartedSlots.add(slot);
             return;
@@ -176,10 +190,21 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         Reply switchMessage =
                 isEnding || !unansweredSlots.isEmpty() ? null : commands.switchMessage(master);
         if (switchMessage != null) {
-            ByteBuf out = channel.alloc().ioBuffer();
-            switchMessage.write(out, commands.version());
-            ChannelFuture unused = channel.writeAndFlush(out);
+            push(switchMessage);
         }
+    }
+
+    /** Sends a message that is repeated later, so it is dropped if the client is not reading. */
+    void publishWakeUp(Reply message) {
+        if (!isEnding && channel.isWritable()) {
+            push(message);
+        }
+    }
+
+    private void push(Reply message) {
+        ByteBuf out = channel.alloc().ioBuffer();
+        message.write(out, commands.version());
+        ChannelFuture unused = channel.writeAndFlush(out);
     }
 
     @Override
@@ -305,7 +330,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private Task parseAndCount(Slot slot, List<String> words) {
         Function<Refusal, Reply> refusalReply = Refusal::reply;
         try {
-            Task task = commands.parse(words);
+            Task task = commands.parse(words, slot.arrivalNanos);
             refusalReply = task.refusalReply();
             backlog.addPlan(task.planBytes());
             slot.planBytes = task.planBytes();

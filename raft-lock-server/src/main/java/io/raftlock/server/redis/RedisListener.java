@@ -7,13 +7,13 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.server.config.ConfigKeys;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.gateway.Connector;
-import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
@@ -29,11 +29,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** The port for Redis clients. One thread owns all of its state. */
 public final class RedisListener implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 4_096;
+    private static final int MAX_LARGE_COMMANDS = 256;
     private static final int ACCEPT_BACKLOG = 1_024;
     private static final long SESSION_TTL_MILLIS = 10_000;
     private static final long STOP_TIMEOUT_MILLIS = 1_000;
@@ -43,6 +45,7 @@ public final class RedisListener implements AutoCloseable {
 
     private final EventLoopGroup loops = Sockets.loops(1, "redis-io");
     private final Backlog backlog = new Backlog();
+    private final Semaphore largeCommands = new Semaphore(MAX_LARGE_COMMANDS);
     private final @Nullable TlsPort tls;
     private final ConnectionLimit connectionLimit;
     private final Connector connector;
@@ -55,7 +58,7 @@ public final class RedisListener implements AutoCloseable {
      *
      * @param tls null if the node does not use TLS
      */
-    public RedisListener(NodeConfig nodeConfig, GatewayNode node, @Nullable NodeTls tls) {
+    public RedisListener(NodeConfig nodeConfig, RedisNode node, @Nullable NodeTls tls) {
         ServerConfig config = nodeConfig.server();
         this.tls = tls == null ? null : tls.redisPort();
         int maxConnections = config.limits().connections();
@@ -84,7 +87,9 @@ public final class RedisListener implements AutoCloseable {
                         new Sentinel.Service(
                                 Words.encodeUtf8(config.cluster()),
                                 config.members().size() - 1,
-                                new Master(node, connector, ownAddress)),
+                                new Master(node, connector, ownAddress),
+                                new OtherSentinels(node, connector)),
+                        new LockChannels(node, connector, loop),
                         nodeConfig.get(ConfigKeys.REDIS_DATABASES));
         openConnections =
                 new OpenConnections(
@@ -93,6 +98,13 @@ public final class RedisListener implements AutoCloseable {
                         upstreams,
                         shared.service().master(),
                         Math.min(MAX_CONNECTIONS, maxConnections) / 2);
+    }
+
+    /**
+     * Wakes the clients that wait for the lock. Any thread may call this, and it does not block.
+     */
+    public void holdEnded(LockName lock) {
+        shared.channels().holdEnded(lock);
     }
 
     public MeterBinder metrics() {
@@ -133,7 +145,12 @@ public final class RedisListener implements AutoCloseable {
         String host = ((InetSocketAddress) channel.remoteAddress()).getHostString();
         Commands commands = new Commands(shared, ++lastConnectionId, host, eventsOf(channel));
         RedisConnection connection =
-                new RedisConnection(channel, commands, backlog.new Share(), shared.metrics());
+                new RedisConnection(
+                        channel,
+                        commands,
+                        backlog.new Share(),
+                        shared.metrics(),
+                        openConnections::earliestArrivalNanos);
         openConnections.add(connection);
         ChannelFuture unused =
                 channel.closeFuture().addListener(closed -> openConnections.remove(connection));
@@ -146,17 +163,28 @@ public final class RedisListener implements AutoCloseable {
                                         plaintextPipeline ->
                                                 connection.endWith(
                                                         "ERR this port requires TLS: connect with rediss://")),
-                        new RespDecoder(),
+                        new RespDecoder(largeCommands),
                         new Backpressure(RedisConnection.CLOSE_LOG),
                         connection);
     }
 
-    /** Returns callbacks that protect authenticated or subscribed connections from eviction. */
+    /**
+     * Returns callbacks that deliver messages, and protect authenticated or subscribed connections
+     * from eviction.
+     */
     private Commands.Events eventsOf(Channel channel) {
         return new Commands.Events() {
             @Override
             public void onAuthenticated() {
                 connectionLimit.trust(channel);
+            }
+
+            @Override
+            public void onWakeUp(Reply message) {
+                RedisConnection connection = channel.pipeline().get(RedisConnection.class);
+                if (connection != null) {
+                    connection.publishWakeUp(message);
+                }
             }
 
             @Override

@@ -9,6 +9,9 @@ class Refusal extends RuntimeException {
      */
     static final String POLICY = "REFUSED ";
 
+    static final String OTHER_KINDS =
+            "for fair, fenced and read-write locks and for semaphores, use the Java client";
+
     private static final long serialVersionUID = 1;
 
     /**
@@ -31,8 +34,8 @@ class Refusal extends RuntimeException {
      */
     static Refusal notALockCommand(String command) {
         return new Refusal(
-                "ERR unknown command '%s': raft-lock serves locks and is not a cache; docs/redis.md lists its commands"
-                        .formatted(Words.excerpt(command)));
+                "ERR unknown command '%s': raft-lock serves locks and is not a cache; docs/redis.md lists its commands; %s"
+                        .formatted(Words.excerpt(command), OTHER_KINDS));
     }
 
     boolean isByPolicy() {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 
 /**
  * Decodes Redis commands: RESP arrays of bulk strings, or the plain lines (inline commands) that
@@ -19,7 +20,10 @@ import java.util.List;
  */
 final class RespDecoder extends ByteToMessageDecoder {
     static final int MAX_COMMAND_BYTES = 16 * 1024;
-    static final int MAX_WORDS = 128;
+    static final int MAX_WORDS = 256;
+
+    /** The limit for EVAL and EVALSHA, which fits a renewal of 100 locks with the longest names. */
+    static final int MAX_EVAL_BYTES = 64 * 1024;
 
     private static final int MAX_LINE_BYTES = 1_024;
     private static final int MAX_DIGITS = 10;
@@ -33,6 +37,8 @@ final class RespDecoder extends ByteToMessageDecoder {
      */
     record Command(List<String> words, int bytes) {}
 
+    private final Semaphore largeCommands;
+    private boolean hasPermit;
     private List<String> words = new ArrayList<>();
     private long wordsLeft;
 
@@ -42,6 +48,27 @@ final class RespDecoder extends ByteToMessageDecoder {
     private long commandBytes;
     private boolean isSkipping;
     private boolean hasProtocolError;
+
+    /**
+     * Creates a decoder.
+     *
+     * @param largeCommands limits how many connections buffer more than {@link #MAX_COMMAND_BYTES}
+     */
+    RespDecoder(Semaphore largeCommands) {
+        this.largeCommands = largeCommands;
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext ctx) {
+        releasePermit();
+    }
+
+    private void releasePermit() {
+        if (hasPermit) {
+            hasPermit = false;
+            largeCommands.release();
+        }
+    }
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
@@ -69,7 +96,6 @@ final class RespDecoder extends ByteToMessageDecoder {
             wordsLeft = parseLength(line);
             commandBytes = 0;
             isSkipping = wordsLeft > MAX_WORDS;
-            words = new ArrayList<>();
             return;
         }
         List<String> inlineWords = List.of(line.strip().split("[ \t]+", -1));
@@ -94,7 +120,11 @@ final class RespDecoder extends ByteToMessageDecoder {
         }
         wordBytes = parseLength(line);
         commandBytes += wordBytes;
-        isSkipping |= commandBytes > MAX_COMMAND_BYTES;
+        if (commandBytes > MAX_COMMAND_BYTES && !hasPermit && !isSkipping && !words.isEmpty()) {
+            hasPermit =
+                    Scripts.isEvalCommand(Words.upper(words.get(0))) && largeCommands.tryAcquire();
+        }
+        isSkipping |= commandBytes > (hasPermit ? MAX_EVAL_BYTES : MAX_COMMAND_BYTES);
     }
 
     private void readWord(ByteBuf in, List<Object> out) {
@@ -118,6 +148,8 @@ final class RespDecoder extends ByteToMessageDecoder {
                     isSkipping
                             ? new Command(List.of(), 0)
                             : new Command(words, (int) commandBytes));
+            words = new ArrayList<>();
+            releasePermit();
         }
     }
 

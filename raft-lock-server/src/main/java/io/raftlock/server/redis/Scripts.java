@@ -2,9 +2,6 @@ package io.raftlock.server.redis;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,10 +25,18 @@ final class Scripts {
     }
 
     /**
-     * Returns a function that evaluates an EVAL or EVALSHA command along one execution path ({@link
-     * Branch}).
+     * A script with its arguments, which evaluates one execution path ({@link Branch}) at a time.
      */
-    Function<Branch, Object> evaluator(List<String> words) {
+    record Invocation(Lua.Block script, List<String> keys, List<String> arguments)
+            implements Function<Branch, Object> {
+        @Override
+        public Object apply(Branch branch) {
+            return new LuaWalk(branch, keys, arguments).resultOf(script);
+        }
+    }
+
+    /** Parses an EVAL or EVALSHA command. */
+    Invocation evaluator(List<String> words) {
         Words.requireCount(words, 3, Integer.MAX_VALUE);
         long keyCount = Words.integer(words.get(2));
         if (keyCount < 0) {
@@ -48,7 +53,7 @@ final class Scripts {
                         : add(evalScripts, hash(sourceOrHash), sourceOrHash);
         List<String> keys = words.subList(3, firstArgument);
         List<String> arguments = words.subList(firstArgument, words.size());
-        return branch -> new LuaWalk(branch, keys, arguments).resultOf(syntaxTree);
+        return new Invocation(syntaxTree, keys, arguments);
     }
 
     /** Handles SCRIPT LOAD and SCRIPT EXISTS. */
@@ -102,11 +107,6 @@ final class Scripts {
     }
 
     private static String hash(String script) {
-        try {
-            byte[] bytes = script.getBytes(StandardCharsets.ISO_8859_1);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(bytes));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java platform has SHA-1", impossible);
-        }
+        return HexFormat.of().formatHex(Words.sha1(script));
     }
 }

@@ -28,7 +28,7 @@ final class Sentinel {
      *
      * @param name the master's name as UTF-8 bytes, each stored in one {@code char}
      */
-    record Service(String name, int otherNodes, Master master) {}
+    record Service(String name, int otherNodes, Master master, OtherSentinels others) {}
 
     private final Service service;
     private final Set<String> channels = new LinkedHashSet<>();
@@ -58,7 +58,12 @@ final class Sentinel {
                 requireName(words);
                 yield withMaster(master -> new Reply.Array(bulks(master.host(), port(master))));
             }
-            case "SENTINELS", "REPLICAS", "SLAVES" -> {
+            case "SENTINELS" -> {
+                requireName(words);
+                yield Task.exclusive(
+                        () -> service.others().await().thenApply(Sentinel::describeAll));
+            }
+            case "REPLICAS", "SLAVES" -> {
                 requireName(words);
                 yield Task.done(new Reply.Array(List.of()));
             }
@@ -89,6 +94,16 @@ final class Sentinel {
                                                     isSubscribed() ? lastReportedMaster : master;
                                             return reply.apply(master);
                                         }));
+    }
+
+    private static Reply describeAll(List<HostPort> sentinels) {
+        List<Reply> descriptions = new ArrayList<>();
+        for (HostPort each : sentinels) {
+            List<Reply> fields = new ArrayList<>(bulks("name", each.toString()));
+            fields.addAll(bulks("ip", each.host(), "port", port(each), "flags", "sentinel"));
+            descriptions.add(new Reply.Pairs(fields));
+        }
+        return new Reply.Array(descriptions);
     }
 
     private Reply describe(HostPort master) {

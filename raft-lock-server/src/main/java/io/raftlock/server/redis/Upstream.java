@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -96,6 +97,9 @@ final class Upstream implements LeaderSession.Owner {
         /** Whether the request turns a hold into a key, which fails after a forced release. */
         boolean convertsHoldToKey;
 
+        /** Whether the request may still be sent. An attempt in flight is awaited regardless. */
+        BooleanSupplier maySend = () -> true;
+
         Call(Kind kind, @Nullable RequestFactory factory) {
             this.kind = kind;
             this.factory = factory;
@@ -145,11 +149,17 @@ final class Upstream implements LeaderSession.Owner {
     }
 
     CompletableFuture<KeyResult> transact(KeyTransaction transaction) {
+        return transact(transaction, () -> true);
+    }
+
+    /** Runs a transaction, but starts no attempt once {@code maySend} is false. */
+    CompletableFuture<KeyResult> transact(KeyTransaction transaction, BooleanSupplier maySend) {
         Call call =
                 new Call(
                         transaction.steps().isEmpty() ? Kind.READ : Kind.WRITE,
                         (id, number, answeredUpTo) ->
                                 new Request.Transact(id, number, answeredUpTo, transaction));
+        call.maySend = maySend;
         for (KeyTransaction.Step step : transaction.steps()) {
             call.convertsHoldToKey |= step.change().action() == KeyTransaction.Action.ADOPT;
         }
@@ -237,13 +247,17 @@ final class Upstream implements LeaderSession.Owner {
         for (Call call : List.copyOf(calls)) {
             long limitNanos = TIMEOUT_NANOS + (call.isInFlight ? IN_FLIGHT_EXTENSION_NANOS : 0);
             if (nowNanos - call.beganNanos > limitNanos && call.kind != Kind.CLEAN_UP) {
-                String why = call.problem.isEmpty() ? session.problem() : call.problem;
-                giveUp(call, new Refusal("TRYAGAIN " + why));
+                timeOut(call);
             } else if (nowNanos - call.nextAttemptNanos >= 0) {
                 send(call);
             }
         }
         return true;
+    }
+
+    private void timeOut(Call call) {
+        String why = call.problem.isEmpty() ? session.problem() : call.problem;
+        giveUp(call, new Refusal("TRYAGAIN " + why));
     }
 
     private void connect(long nowNanos) {
@@ -277,6 +291,9 @@ final class Upstream implements LeaderSession.Owner {
     }
 
     private void send(Call call) {
+        if (!call.isInFlight && !call.maySend.getAsBoolean()) {
+            timeOut(call);
+        }
         SessionId id = session.attachedId();
         if (id == null || call.isInFlight || call.result.isDone()) {
             return;

@@ -6,6 +6,8 @@ import io.raftlock.protocol.KeyTransaction;
 
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Locale;
 
@@ -98,5 +100,14 @@ final class Words {
     static String excerpt(String word) {
         return word.substring(0, Math.min(word.length(), MAX_EXCERPT_LENGTH))
                 .replaceAll("[^ -~]", "?");
+    }
+
+    static byte[] sha1(String word) {
+        try {
+            return MessageDigest.getInstance("SHA-1")
+                    .digest(word.getBytes(StandardCharsets.ISO_8859_1));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every Java platform has SHA-1", impossible);
+        }
     }
 }

@@ -52,6 +52,12 @@ class GoldenFileTest {
         assertHasItsBytes("snapshot-8", Samples.withDiscardedAnswers());
     }
 
+    @Test
+    void countsAndReceiptsHaveTheirBytes() throws IOException, DamagedSnapshotException {
+        assertHasItsBytes("snapshot-8-counts", Samples.withCountAndReceipt());
+        assertHasItsBytes("entry-transact-counts", Samples.withCounts());
+    }
+
     private static void assertHasItsBytes(String name, Command command) throws IOException {
         Entry entry = new Entry(1_000, List.of(command));
         byte[] golden = golden(name, EntryCodec.encode(entry));
@@ -97,8 +103,9 @@ class GoldenFileTest {
 
     @Test
     void noFileIsLeftOfAKindThatIsGone() throws IOException {
-        // Beside those of the kinds: eight formats of snapshots, and two files with proxies.
-        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 8L + 2;
+        // Beside those of the kinds: eight formats of snapshots, and two files each with proxies
+        // and counts.
+        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 8L + 4;
         try (var files = Files.list(DIRECTORY)) {
             assertThat(files.count()).isEqualTo(kinds);
         }

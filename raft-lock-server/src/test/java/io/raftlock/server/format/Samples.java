@@ -30,6 +30,7 @@ import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.MembershipStep;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Recall;
+import io.raftlock.server.lock.Receipt;
 import io.raftlock.server.lock.SemaphoreLimit;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.SetPass;
@@ -378,7 +379,8 @@ final class Samples {
                                         123_000)),
                         123_700,
                         "x"),
-                KEY_LIMITS);
+                KEY_LIMITS,
+                List.of());
     }
 
     private static LockRecord secondLock(int format, SessionId other) {
@@ -468,5 +470,62 @@ final class Samples {
                         List.of(),
                         BigInteger.valueOf(0x80f6));
         return new Snapshot(1, 2, 3, Snapshot.DISCARDS_FORMAT, List.of(session), List.of());
+    }
+
+    static Snapshot withCountAndReceipt() {
+        LockName name = new LockName("k");
+        Grant key =
+                new Grant(
+                        new Claim(new SessionId(0), 0, new LockRequest(name, 0, 0, "Redis key")),
+                        0x6006,
+                        1,
+                        30_000,
+                        SpareTokens.NONE,
+                        Handover.ofKey("redis", new Bytes(new byte[] {7})).withCount(2));
+        return new Snapshot(
+                1,
+                2,
+                3,
+                0,
+                Snapshot.DISCARDS_FORMAT,
+                Membership.UNKNOWN,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(new LockRecord(name, key, List.of())),
+                Deferred.NONE,
+                KEY_LIMITS,
+                List.of(new Receipt(-5, 6, 13_500)));
+    }
+
+    static Command withCounts() {
+        Bytes value = new Bytes(new byte[Long.BYTES]);
+        return Command.of(
+                new Request.Transact(
+                        SESSION,
+                        2,
+                        1,
+                        new KeyTransaction(
+                                List.of(new LockName("k")),
+                                Stream.of(
+                                                KeyTransaction.Check.COUNT_ABOVE,
+                                                KeyTransaction.Check.HAS_RECEIPT)
+                                        .map(check -> new KeyTransaction.Test(0, check, value, 1))
+                                        .toList(),
+                                Stream.of(
+                                                KeyTransaction.Action.TAKE_COUNTED,
+                                                KeyTransaction.Action.INCREMENT,
+                                                KeyTransaction.Action.DECREMENT,
+                                                KeyTransaction.Action.KEEP_RECEIPT)
+                                        .map(
+                                                action ->
+                                                        new KeyTransaction.Step(
+                                                                KeyTransaction.Guard.ALWAYS,
+                                                                new KeyTransaction.Change(
+                                                                        0, action, value, 9)))
+                                        .toList(),
+                                false)));
     }
 }

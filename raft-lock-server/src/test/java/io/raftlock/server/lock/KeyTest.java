@@ -22,6 +22,7 @@ import io.raftlock.server.backup.FirstState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -139,7 +140,7 @@ class KeyTest {
     void otherHoldsAreNeverChanged() {
         Request.Acquire held = log.open().acquire("a");
         log.apply(held);
-        for (Action action : Action.values()) {
+        for (Action action : EnumSet.complementOf(EnumSet.of(Action.KEEP_RECEIPT))) {
             assertThat(log.apply(change(action, MINE, 1_000, "a")))
                     .isInstanceOf(Outcome.Refused.class);
         }
@@ -230,5 +231,27 @@ class KeyTest {
         run(delete("a"));
         run(delete("b"));
         assertThat(log.holds(set)).isTrue();
+    }
+
+    @Test
+    void aCountSurvivesARestartAndARestoreAndKeepsItsToken() {
+        log.apply(new Command.RaiseFormat(Snapshot.DISCARDS_FORMAT));
+        long token = run(change(Action.TAKE_COUNTED, MINE, 1_000, "a")).token();
+        run(change(Action.INCREMENT, MINE, 2_000, "a"));
+        run(change(Action.KEEP_RECEIPT, new Bytes(new byte[Long.BYTES]), 2 * LIMIT, "a"));
+        log.restart();
+
+        assertThat(log.snapshot().receipts()).hasSize(1);
+        assertThat(
+                        new Survivors(log.snapshot())
+                                .reservations(1L << 40)
+                                .get(0)
+                                .holds()
+                                .get(0)
+                                .count())
+                .isEqualTo(2);
+        assertThat(run(change(Action.DECREMENT, MINE, 2_000, "a")).token()).isEqualTo(token);
+        assertThat(log.apply(change(Action.DECREMENT, MINE, 2_000, "a")))
+                .isEqualTo(new Outcome.Refused(ErrorCode.NOT_HOLDER));
     }
 }

@@ -62,4 +62,15 @@ class BacklogTest {
         other.addPlan(1 << 20);
         assertThat(share.hasRoomForPlans()).isTrue();
     }
+
+    @Test
+    void onAFullNodePlansShareTheReserveWithCommands() {
+        backlog.new Share().addPlan(16 << 20);
+        Backlog.Share share = backlog.new Share();
+        fill(share);
+
+        assertThatThrownBy(() -> share.addPlan(60_000)).hasMessageContaining("TRYAGAIN");
+        share.addPlan(300);
+        assertThat(share.hasRoomForPlans()).isFalse();
+    }
 }

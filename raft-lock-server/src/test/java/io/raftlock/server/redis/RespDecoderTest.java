@@ -10,6 +10,7 @@ import io.netty.handler.codec.CorruptedFrameException;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.Semaphore;
 
 class RespDecoderTest {
     @Property(tries = 300)
@@ -35,7 +37,7 @@ class RespDecoderTest {
             sent.writeBytes(RespClient.encode(words));
             expected.add(isLarge ? List.of() : words);
         }
-        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder());
+        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(new Semaphore(1)));
         byte[] bytes = sent.toByteArray();
         int at = 0;
         while (at < bytes.length) {
@@ -58,7 +60,7 @@ class RespDecoderTest {
                 "SET 'a b'\n"
             })
     void aMalformedCommandEndsTheConversation(String text) {
-        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder());
+        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(new Semaphore(1)));
         assertThatExceptionOfType(CorruptedFrameException.class)
                 .isThrownBy(
                         () ->
@@ -66,5 +68,21 @@ class RespDecoderTest {
                                         Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)));
         assertThat(channel.writeInbound(Unpooled.copiedBuffer("PING\n", StandardCharsets.UTF_8)))
                 .isFalse();
+    }
+
+    @Test
+    void onlySoManyConnectionsBufferALargeScriptCall() {
+        Semaphore permits = new Semaphore(1);
+        byte[] call = RespClient.encode(List.of("EVALSHA", "hash", "0", "a".repeat(60_000)));
+        EmbeddedChannel stalled = new EmbeddedChannel(new RespDecoder(permits));
+        EmbeddedChannel other = new EmbeddedChannel(new RespDecoder(permits));
+        stalled.writeInbound(Unpooled.wrappedBuffer(call, 0, 1_000));
+        other.writeInbound(Unpooled.wrappedBuffer(call));
+        assertThat(other.<RespDecoder.Command>readInbound().words()).isEmpty();
+
+        stalled.finishAndReleaseAll();
+        other.writeInbound(Unpooled.wrappedBuffer(call));
+        assertThat(other.<RespDecoder.Command>readInbound().words()).hasSize(4);
+        assertThat(permits.availablePermits()).isOne();
     }
 }

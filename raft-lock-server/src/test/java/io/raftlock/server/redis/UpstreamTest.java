@@ -54,6 +54,7 @@ class UpstreamTest {
     private final AtomicLong lastSession = new AtomicLong();
     private final List<Request.Transact> attempts = new CopyOnWriteArrayList<>();
     private volatile List<Response> responses = List.of();
+    private long sendBeforeNanos = Long.MAX_VALUE;
     private ScriptedNode leader;
     private Upstream upstream;
 
@@ -143,6 +144,14 @@ class UpstreamTest {
     }
 
     @Test
+    void aWriteIsNotRepeatedOnceItsCallerHasStoppedWaiting() {
+        sendBeforeNanos = STEP_NANOS;
+        assertThatThrownBy(outcomeOf(WRITE, UNKNOWN, DONE)::join)
+                .hasCauseInstanceOf(UnknownOutcome.class);
+        assertThat(attempts).hasSize(1);
+    }
+
+    @Test
     void aReadWithoutAResultIsRefused() {
         assertThatThrownBy(outcomeOf(READ, UNKNOWN)::join)
                 .cause()
@@ -168,7 +177,11 @@ class UpstreamTest {
     /** Runs a transaction whose attempts get these responses, and the last one from then on. */
     private CompletableFuture<KeyResult> outcomeOf(KeyTransaction transaction, Response... inTurn) {
         responses = List.of(inTurn);
-        CompletableFuture<KeyResult> outcome = onLoop(() -> upstream.transact(transaction));
+        CompletableFuture<KeyResult> outcome =
+                onLoop(
+                        () ->
+                                upstream.transact(
+                                        transaction, () -> nowNanos.get() < sendBeforeNanos));
         awaitResponses();
         while (!outcome.isDone() && nowNanos.get() < 2 * Upstream.TIMEOUT_NANOS) {
             onLoop(() -> upstream.tick(nowNanos.addAndGet(STEP_NANOS)));

@@ -78,7 +78,7 @@ record ModelKeys(ModelLocks locks, String client, long clockMillis, LongSupplier
                         hold);
                 locks.end(hold);
             }
-            case REPLACE, EXPIRE, PROLONG ->
+            case REPLACE, EXPIRE, PROLONG, TAKE_COUNTED, INCREMENT, DECREMENT, KEEP_RECEIPT ->
                     throw new IllegalArgumentException("the simulation does not make " + change);
         }
     }

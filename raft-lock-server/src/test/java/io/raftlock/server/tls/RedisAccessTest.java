@@ -121,4 +121,24 @@ class RedisAccessTest {
             throw new AssertionError(e);
         }
     }
+
+    @Test
+    void subscribingNeedsTheRightToTheLock() throws Exception {
+        try (LocalNodes nodes = new LocalNodes(1, "required", "redis-address: 127.0.0.1:" + port)) {
+            nodes.addUser("ops");
+            nodes.change(new UserChange.Add("app", Login.hash("right")));
+            nodes.change(new UserChange.Grant("app", new Right(Right.Action.ACQUIRE, "app/")));
+            String subscribe = "SUBSCRIBE redisson_lock__channel:";
+
+            assertThat(
+                            replies(
+                                    nodes,
+                                    subscribe + "{app/a}",
+                                    "AUTH app right",
+                                    subscribe + "{other}",
+                                    subscribe + "{app/a}"))
+                    .map(reply -> reply.split(" ", 2)[0])
+                    .startsWith("-NOAUTH", "+OK", "-NOPERM", "*3", "$9", "subscribe");
+        }
+    }
 }

@@ -1,0 +1,276 @@
+package io.raftlock.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.cluster.TlsCluster;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.LoopbackPorts;
+import io.raftlock.harness.host.ServerProcess;
+
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.redisson.Redisson;
+import org.redisson.api.RFuture;
+import org.redisson.api.RLock;
+import org.redisson.api.RedissonClient;
+import org.redisson.config.Config;
+
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** Unchanged Redisson on three nodes. The pom repeats the tagged tests with the oldest version. */
+class RedissonTest {
+    private static final Duration BOUND = Duration.ofSeconds(90);
+    private static final String ADDRESS = "RAFT_LOCK_REDIS_ADDRESS";
+    private static final String EVERY_VERSION = "every-redisson";
+    private static final LoopbackPorts PORTS = new LoopbackPorts();
+
+    @AutoClose private static ProcessCluster cluster;
+    private final List<RedissonClient> clients = new ArrayList<>();
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        cluster = ProcessCluster.layOut(folder, 3, List.of());
+        cluster.nodes()
+                .forEach(node -> node.environment().put(ADDRESS, "127.0.0.1:" + PORTS.next()));
+        cluster.start();
+    }
+
+    @AfterEach
+    void closeClients() {
+        clients.forEach(client -> client.shutdown(0, 5, TimeUnit.SECONDS));
+    }
+
+    /** YAML is the one way to configure all versions alike. */
+    private RedissonClient connect(String yaml) throws IOException {
+        RedissonClient client =
+                Redisson.create(
+                        Config.fromYAML(
+                                yaml + "\ncodec: !<org.redisson.client.codec.StringCodec> {}"));
+        clients.add(client);
+        return client;
+    }
+
+    private static String single(String address) {
+        return "singleServerConfig: {address: 'redis://%s'}".formatted(address);
+    }
+
+    private static String single(NodeProcess node) {
+        return single(node.environment().get(ADDRESS));
+    }
+
+    private static String sentinels() {
+        return "sentinelServersConfig: {masterName: raft-lock, sentinelAddresses: %s}"
+                .formatted(
+                        cluster.nodes().stream()
+                                .map(node -> "'redis://" + node.environment().get(ADDRESS) + "'")
+                                .toList());
+    }
+
+    private static RaftLockClient javaClient() {
+        return RaftLockClient.builder().endpoints(cluster.endpoints()).build();
+    }
+
+    @Test
+    @Tag(EVERY_VERSION)
+    void randomCallsGiveTheSameResultsAsOnRedis(@TempDir Path folder) throws Exception {
+        String program = System.getenv("RAFT_LOCK_TEST_REDIS");
+        assumeTrue(program != null, "RAFT_LOCK_TEST_REDIS names no redis-server");
+        int port = PORTS.next();
+        List<String> command =
+                List.of(program, "--bind", "127.0.0.1", "--port", "" + port, "--save", "");
+        try (ServerProcess redis = new ServerProcess("Redis", command, folder.resolve("log"))) {
+            redis.start();
+            Await.until("Redis serves", BOUND, () -> redis.log().contains("Ready to accept"));
+            // A renewal would change the TTLs that are compared.
+            String noRenewal = "\nlockWatchdogTimeout: 3600000";
+            String onRedis = single("127.0.0.1:" + port) + noRenewal;
+            RedissonClient[] expected = {connect(onRedis), connect(onRedis)};
+            RedissonClient[] actual = {
+                connect(sentinels() + noRenewal),
+                connect(single(cluster.awaitFollower(BOUND)) + noRenewal)
+            };
+
+            for (int seed = 1; seed <= Integer.getInteger("redisson.seeds", 2); seed++) {
+                assertThat(RandomLockCalls.results(seed, 300, actual))
+                        .containsExactlyElementsOf(RandomLockCalls.results(seed, 300, expected))
+                        .anyMatch(result -> result.endsWith("count 3"));
+            }
+        }
+    }
+
+    @Test
+    @Tag(EVERY_VERSION)
+    void itTakesTurnsWithAJavaHolderUnderRisingTokens() throws Exception {
+        RedissonClient redisson = connect(single(cluster.awaitFollower(BOUND)));
+        RLock lock = redisson.getLock("shared");
+        try (RaftLockClient java = javaClient()) {
+            LockGrant first = java.lock("shared").acquire();
+            RFuture<Void> waiter = lock.lockAsync();
+            assertThat(lock.tryLock(200, TimeUnit.MILLISECONDS)).isFalse();
+            assertThat(lock.forceUnlock()).isFalse();
+            first.release();
+            waiter.get(BOUND.toSeconds(), TimeUnit.SECONDS);
+
+            long token = RedissonTokens.of(redisson, lock);
+            assertThat(token).isGreaterThan(first.token().value());
+            assertThat(lock.tryLock()).isTrue();
+            lock.unlock();
+            assertThat(RedissonTokens.of(redisson, lock)).isEqualTo(token);
+            assertThat(java.lock("shared").tryLock()).isFalse();
+            lock.unlock();
+
+            assertThatThrownBy(() -> RedissonTokens.of(redisson, lock))
+                    .isInstanceOf(IllegalMonitorStateException.class);
+            assertThat(java.lock("shared").acquire().token().value()).isGreaterThan(token);
+        }
+    }
+
+    @Test
+    @Tag(EVERY_VERSION)
+    void otherKindsFailAtTheirFirstWriteAndHoldNothing() throws IOException {
+        RedissonClient redisson = connect(single(cluster.awaitLeader(BOUND)));
+        List<ThrowingCallable> writes =
+                List.of(
+                        () -> redisson.getFairLock("other").tryLock(),
+                        () -> redisson.getReadWriteLock("other").readLock().tryLock(),
+                        () -> redisson.getReadWriteLock("other").writeLock().tryLock(),
+                        () -> redisson.getSemaphore("other").trySetPermits(2),
+                        () -> redisson.getSemaphore("other").tryAcquire(),
+                        () -> redisson.getPermitExpirableSemaphore("other").trySetPermits(2),
+                        () -> redisson.getCountDownLatch("other").trySetCount(2),
+                        () -> redisson.getMap("other").put("k", "v"),
+                        () -> redisson.getMap("other").fastPut("k", "v"));
+
+        assertThat(writes)
+                .allSatisfy(
+                        write ->
+                                assertThatThrownBy(write)
+                                        .hasMessageContaining("use the Java client"));
+        assertThat(redisson.getLock("other").isLocked()).isFalse();
+    }
+
+    @Test
+    void soDoesAFencedLock() throws IOException {
+        RLock lock = connect(single(cluster.awaitLeader(BOUND))).getFencedLock("fenced");
+
+        assertThatThrownBy(lock::tryLock).hasMessageContaining("use the Java client");
+        assertThat(lock.isLocked()).isFalse();
+    }
+
+    @Test
+    void aThousandLocksAndAWaiterOutliveThreeLeaders() throws Exception {
+        RedissonClient redisson = connect(sentinels());
+        List<RLock> locks =
+                IntStream.range(0, 1_000).mapToObj(i -> redisson.getLock("many/" + i)).toList();
+        locks.forEach(RLock::lock);
+        RLock unwatched = redisson.getLock("unwatched");
+        assertThat(unwatched.tryLock(0, 35, TimeUnit.SECONDS)).isTrue();
+        RLock awaited = redisson.getLock("awaited");
+        assertThat(awaited.tryLock(0, 1, TimeUnit.HOURS)).isTrue();
+        RFuture<Void> waiter = connect(sentinels()).getLock("awaited").lockAsync();
+
+        for (int kills = 0; kills < 3; kills++) {
+            cluster.awaitLeader(BOUND).kill();
+            cluster.start();
+            cluster.awaitAgreement();
+        }
+        Await.until("a lock without the watchdog has expired", BOUND, () -> !unwatched.isLocked());
+
+        assertThat(locks).allMatch(RLock::isHeldByCurrentThread);
+        assertThat(waiter.isDone()).isFalse();
+        awaited.unlock();
+        waiter.get(BOUND.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aPausedNodeDoesNotForwardAnUnlockThatItsSenderHasGivenUp() throws Exception {
+        RedissonClient redisson = connect(single(cluster.awaitLeader(BOUND)));
+        RLock lock = redisson.getLock("stale");
+        assertThat(lock.tryLock()).isTrue();
+        String owner = redisson.getId() + ":" + Thread.currentThread().getId();
+        String unlock =
+                "if redis.call('hexists', KEYS[1], ARGV[1]) == 1 then"
+                        + " local left = redis.call('hincrby', KEYS[1], ARGV[1], -1)"
+                        + " redis.call('expire', KEYS[1], left > 0 and 30 or 0) end";
+        NodeProcess follower = cluster.awaitFollower(BOUND);
+        try (Jedis stale = new Jedis(HostAndPort.from(follower.environment().get(ADDRESS)))) {
+            Connection connection = stale.getConnection();
+            connection.setSoTimeout((int) BOUND.toMillis());
+            assertThat(stale.exists("stale")).isTrue();
+            follower.pause();
+            try {
+                connection.sendCommand(Protocol.Command.EVAL, unlock, "1", "stale", owner);
+                assertThat(connection.getMany(0)).as("flushes").isEmpty();
+                TimeUnit.SECONDS.sleep(3);
+            } finally {
+                follower.resume();
+            }
+            assertThatThrownBy(connection::getOne).hasMessageStartingWith("TRYAGAIN");
+        }
+        assertThat(lock.isHeldByCurrentThread()).isTrue();
+    }
+
+    @Test
+    void withTlsAndAUserOnlyTheLockNeedsARight(@TempDir Path folder) throws Exception {
+        try (TlsCluster secured = new TlsCluster(folder.resolve("nodes"))) {
+            String address = "127.0.0.1:" + PORTS.next();
+            secured.nodes().get(0).environment().put(ADDRESS, address);
+            secured.start();
+            secured.command("users", "add", "ops");
+            String secret = secured.command("users", "add", "app");
+            secured.command("users", "grant", "app", "acquire", "app/");
+            Path trust = trustStore(secured.file("ca.pem"));
+            RedissonClient redisson =
+                    connect(
+                            "singleServerConfig: {address: 'rediss://%s', username: app, password: '%s', sslTruststore: '%s', sslTruststorePassword: changeit}"
+                                    .formatted(address, secret, trust.toUri()));
+
+            RLock lock = redisson.getLock("app/job");
+            assertThat(lock.tryLock(0, 1, TimeUnit.HOURS)).isTrue();
+            RFuture<Void> waiter = lock.lockAsync(1L << 40);
+            assertThatThrownBy(redisson.getLock("other")::tryLock).hasMessageContaining("NOPERM");
+            lock.unlock();
+            waiter.get(BOUND.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    private static Path trustStore(Path ca) throws Exception {
+        Path file = ca.resolveSibling("trust.p12");
+        try (InputStream in = Files.newInputStream(ca);
+                OutputStream out = Files.newOutputStream(file)) {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            store.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(in));
+            store.store(out, "changeit".toCharArray());
+        }
+        return file;
+    }
+}

@@ -1,0 +1,147 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Login;
+import io.raftlock.server.gateway.GatewayPlatform;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Wakes the clients that wait for locks on this node. Owned by the port's thread, except for {@link
+ * #holdEnded}.
+ *
+ * <p>A waiter that is woken in vain just tries once more, but one that misses a release may sleep
+ * for ever. So every subscription also gets reminders, whatever the state of its lock. They cover
+ * all that this node does not see as the end of a hold: installed snapshots, a lagging log, cached
+ * locks and abandoned lock sets.
+ */
+final class LockChannels {
+    private static final long REMINDER_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TICK_MILLIS = 100;
+
+    /** Each reminder causes a request, so with many subscriptions the interval grows instead. */
+    private static final int MAX_REMINDERS_PER_TICK = 50;
+
+    /** One connection's subscription to a channel, which up to two locks share. */
+    static final class Subscription {
+        final RedisCaller caller;
+        final List<LockName> locks;
+        final Runnable wakeUp;
+
+        Subscription(RedisCaller caller, List<LockName> locks, Runnable wakeUp) {
+            this.caller = caller;
+            this.locks = locks;
+            this.wakeUp = wakeUp;
+        }
+    }
+
+    private static final class Waiters {
+        final Set<Subscription> subscriptions = new LinkedHashSet<>(2);
+        final AtomicBoolean isWakeUpQueued = new AtomicBoolean();
+    }
+
+    private final RedisNode node;
+    private final GatewayPlatform platform;
+    private final Executor loop;
+    private final Map<String, Waiters> byLock = new ConcurrentHashMap<>();
+
+    /** All subscriptions, with the times and in the order of their next reminders. */
+    private final Map<Subscription, Long> dueNanos = new LinkedHashMap<>();
+
+    private boolean isTicking;
+
+    LockChannels(RedisNode node, GatewayPlatform platform, Executor loop) {
+        this.node = node;
+        this.platform = platform;
+        this.loop = loop;
+    }
+
+    int size() {
+        return dueNanos.size();
+    }
+
+    boolean mayWatch(RedisCaller caller, LockName lock) {
+        Login login = caller.login();
+        return node.mayAcquire(login == null ? null : login.user(), lock);
+    }
+
+    /**
+     * Adds or refreshes a subscription, which hears only of locks that its user may acquire now.
+     */
+    void add(Subscription subscription) {
+        dueNanos.remove(subscription);
+        dueNanos.put(subscription, platform.nanoTime() + REMINDER_INTERVAL_NANOS);
+        for (LockName lock : subscription.locks) {
+            if (mayWatch(subscription.caller, lock)) {
+                byLock.computeIfAbsent(lock.value(), any -> new Waiters())
+                        .subscriptions
+                        .add(subscription);
+            } else {
+                unwatch(subscription, lock);
+            }
+        }
+        if (!isTicking) {
+            scheduleTick();
+        }
+    }
+
+    void remove(Subscription subscription) {
+        dueNanos.remove(subscription);
+        subscription.locks.forEach(lock -> unwatch(subscription, lock));
+    }
+
+    private void unwatch(Subscription subscription, LockName lock) {
+        Waiters waiters = byLock.get(lock.value());
+        if (waiters != null
+                && waiters.subscriptions.remove(subscription)
+                && waiters.subscriptions.isEmpty()) {
+            byLock.remove(lock.value());
+        }
+    }
+
+    /** Wakes the lock's waiters. Called on the apply thread; queues at most one task per lock. */
+    void holdEnded(LockName lock) {
+        Waiters waiters = byLock.get(lock.value());
+        if (waiters != null && waiters.isWakeUpQueued.compareAndSet(false, true)) {
+            try {
+                loop.execute(
+                        () -> {
+                            waiters.isWakeUpQueued.set(false);
+                            List.copyOf(waiters.subscriptions).forEach(each -> each.wakeUp.run());
+                        });
+            } catch (RejectedExecutionException closed) {
+                // The port has closed, and with it the connections of the waiters.
+            }
+        }
+    }
+
+    private void scheduleTick() {
+        isTicking = !dueNanos.isEmpty() && !platform.isStopping();
+        if (isTicking) {
+            Future<?> unused = platform.schedule(this::remind, TICK_MILLIS);
+        }
+    }
+
+    private void remind() {
+        scheduleTick();
+        long nowNanos = platform.nanoTime();
+        List<Subscription> due =
+                dueNanos.entrySet().stream()
+                        .limit(MAX_REMINDERS_PER_TICK)
+                        .takeWhile(each -> nowNanos - each.getValue() >= 0)
+                        .map(Map.Entry::getKey)
+                        .toList();
+        due.forEach(this::add);
+        due.forEach(each -> each.wakeUp.run());
+    }
+}
