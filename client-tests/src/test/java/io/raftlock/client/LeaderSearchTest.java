@@ -185,7 +185,8 @@ class LeaderSearchTest extends SimulatedClient {
     @Test
     void aKeepAliveEndsThatWait() {
         openSession();
-        loop.advance(TTL.dividedBy(4).minusMillis(300));
+        // Opening the session took one second of the period.
+        loop.advance(PERIOD.minusMillis(1_300));
         handOver();
         loop.advance(Duration.ofMillis(400));
         assertThat(cluster.connects).containsExactly(cluster.nodes.get(2).address);

@@ -3,6 +3,7 @@ package io.raftlock.server;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.User;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.net.ClientListener;
@@ -48,5 +49,13 @@ record NodeForGateways(ReplicatedLog log, NodeFacts facts, ClientListener client
                 .map(voter -> addressOfOther(voter.id()))
                 .filter(address -> !address.isEmpty())
                 .toList();
+    }
+
+    @Override
+    public boolean allowsAnonymous() {
+        return log.read(
+                state ->
+                        state.membership().isKnown()
+                                && state.access().find(User.ANYONE.id()) != null);
     }
 }

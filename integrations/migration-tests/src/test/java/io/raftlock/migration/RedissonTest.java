@@ -26,11 +26,6 @@ import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
-import redis.clients.jedis.Connection;
-import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.Jedis;
-import redis.clients.jedis.Protocol;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -209,32 +204,30 @@ class RedissonTest {
         waiter.get(BOUND.toSeconds(), TimeUnit.SECONDS);
     }
 
+    /** Old versions resend the unlock meanwhile, and mishandle TRYAGAIN. */
     @Test
-    void aPausedNodeDoesNotForwardAnUnlockThatItsSenderHasGivenUp() throws Exception {
-        RedissonClient redisson = connect(single(cluster.awaitLeader(BOUND)));
-        RLock lock = redisson.getLock("stale");
-        assertThat(lock.tryLock()).isTrue();
-        String owner = redisson.getId() + ":" + Thread.currentThread().getId();
-        String unlock =
-                "if redis.call('hexists', KEYS[1], ARGV[1]) == 1 then"
-                        + " local left = redis.call('hincrby', KEYS[1], ARGV[1], -1)"
-                        + " redis.call('expire', KEYS[1], left > 0 and 30 or 0) end";
+    @Tag(EVERY_VERSION)
+    void anUnlockThatReachesAPausedNodeCountsAtMostOnce() throws Exception {
         NodeProcess follower = cluster.awaitFollower(BOUND);
-        try (Jedis stale = new Jedis(HostAndPort.from(follower.environment().get(ADDRESS)))) {
-            Connection connection = stale.getConnection();
-            connection.setSoTimeout((int) BOUND.toMillis());
-            assertThat(stale.exists("stale")).isTrue();
-            follower.pause();
-            try {
-                connection.sendCommand(Protocol.Command.EVAL, unlock, "1", "stale", owner);
-                assertThat(connection.getMany(0)).as("flushes").isEmpty();
-                TimeUnit.SECONDS.sleep(3);
-            } finally {
-                follower.resume();
-            }
-            assertThatThrownBy(connection::getOne).hasMessageStartingWith("TRYAGAIN");
+        RLock lock = connect(single(follower)).getLock("stale");
+        for (int i = 0; i < 3; i++) {
+            assertThat(lock.tryLock(0, 1, TimeUnit.HOURS)).isTrue();
         }
-        assertThat(lock.isHeldByCurrentThread()).isTrue();
+        lock.unlock();
+        RFuture<Void> unlock;
+        follower.pause();
+        try {
+            unlock = lock.unlockAsync();
+            TimeUnit.MILLISECONDS.sleep(3_500);
+        } finally {
+            follower.resume();
+        }
+
+        boolean hasFailed =
+                unlock.handle((done, failure) -> failure != null)
+                        .toCompletableFuture()
+                        .get(BOUND.toSeconds(), TimeUnit.SECONDS);
+        assertThat(lock.getHoldCount()).isEqualTo(hasFailed ? 2 : 1);
     }
 
     @Test

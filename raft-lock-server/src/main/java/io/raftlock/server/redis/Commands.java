@@ -21,6 +21,7 @@ final class Commands {
 
     /** The services and settings that all connections of the Redis port share. */
     record Shared(
+            RedisNode node,
             Upstreams upstreams,
             Scripts scripts,
             RedisMetrics metrics,
@@ -105,12 +106,13 @@ final class Commands {
 
     /**
      * Returns the parser's task. Scripts are evaluated on this node, so a command with one is not
-     * even parsed until the leader has accepted the caller.
+     * even parsed until the leader has accepted the caller, unless callers need no credentials.
      */
     Task onceAuthenticated(String command, Supplier<Task> parser) {
         if (isAuthenticated
                 || !(Scripts.isEvalCommand(Words.upper(command))
-                        || command.equalsIgnoreCase("SCRIPT"))) {
+                        || command.equalsIgnoreCase("SCRIPT"))
+                || shared.node().allowsAnonymous()) {
             return parser.get();
         }
         return Task.exclusive(
@@ -147,7 +149,8 @@ final class Commands {
 
     private Task parseOtherCommand(String command, List<String> words, long arrivalNanos) {
         return switch (command) {
-            case "EVAL", "EVALSHA" -> eval(shared.scripts().evaluator(words), arrivalNanos);
+            case "EVAL", "EVALSHA" ->
+                    eval(command, shared.scripts().evaluator(words), arrivalNanos);
             case "WATCH" -> watch(multi.beginWatch(words, names));
             case "UNWATCH" -> runAndReplyOk(multi::reset);
             case "MULTI" -> runAndReplyOk(multi::begin);
@@ -208,11 +211,17 @@ final class Commands {
                                         }));
     }
 
-    private Task eval(Scripts.Invocation script, long arrivalNanos) {
+    private Task eval(String command, Scripts.Invocation script, long arrivalNanos) {
         Renewal renewal = Renewal.of(names, script);
-        return renewal == null
-                ? transact(new Plan(names, script), arrivalNanos)
-                : renewal.toTask(part -> send(part, arrivalNanos));
+        if (renewal != null) {
+            return renewal.toTask(part -> send(part, arrivalNanos));
+        }
+        Plan plan = new Plan(names, script);
+        Task task = transact(plan, arrivalNanos);
+        return command.equals("EVAL")
+                ? task.withRefusalReply(
+                        refusal -> CountedCall.replyToEval(refusal, plan.transaction()))
+                : task;
     }
 
     private Task exec(long arrivalNanos) {

@@ -25,6 +25,24 @@ record CountedCall(Upstreams upstreams, long arrivalNanos, BooleanSupplier hasCa
         return false;
     }
 
+    /**
+     * Returns the reply to a refused EVAL. After TRYAGAIN, Redisson 3.17 and earlier ignore all
+     * further replies to the call: they run it three more times, and then report a failure. A
+     * closed connection makes them resend it only until it succeeds. They use neither EVALSHA nor
+     * receipts.
+     */
+    static Reply replyToEval(Refusal refusal, KeyTransaction transaction) {
+        boolean isUnsafeToRetry =
+                transaction.usesCounts()
+                        && !transaction.steps().isEmpty()
+                        && transaction.steps().stream()
+                                .noneMatch(
+                                        step ->
+                                                step.change().action()
+                                                        == KeyTransaction.Action.KEEP_RECEIPT);
+        return refusal.isTemporary() && isUnsafeToRetry ? Reply.HANG_UP : refusal.reply();
+    }
+
     CompletableFuture<KeyResult> transact(RedisCaller caller, KeyTransaction transaction) {
         // A command that the network has delayed can arrive together with the end of its
         // connection, which the event loop reports before it runs this task.

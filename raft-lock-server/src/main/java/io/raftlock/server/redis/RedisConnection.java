@@ -384,7 +384,11 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                             ? String.valueOf(cause.getMessage())
                             : "a command failed with " + cause);
         }
-        if (slot.reply == null || commands.hasQuit()) {
+        boolean hangsUp = Reply.HANG_UP.equals(slot.reply);
+        if (hangsUp && cause != null) {
+            CLOSE_LOG.note(channel, String.valueOf(cause.getMessage()));
+        }
+        if (slot.reply == null || hangsUp || commands.hasQuit()) {
             slot.isLast = true;
             isEnding = true;
             // An unstarted command may precede this one, and will now never get a reply. Mark such

@@ -81,6 +81,7 @@ public final class RedisListener implements AutoCloseable {
         HostPort ownAddress = nodeConfig.advertisedRedisAddress().orElseThrow();
         shared =
                 new Commands.Shared(
+                        node,
                         upstreams,
                         new Scripts(),
                         new RedisMetrics(connectionLimit::count),

@@ -14,6 +14,9 @@ public interface RedisNode extends GatewayNode {
     /** Whether a user, or an anonymous caller if the name is null, may acquire the lock. */
     boolean mayAcquire(@Nullable String user, LockName name);
 
+    /** Whether this node has a state, in which callers need no credentials. */
+    boolean allowsAnonymous();
+
     /** Returns the client addresses of the other voters. */
     List<String> otherAddresses();
 }

@@ -42,6 +42,10 @@ class Refusal extends RuntimeException {
         return String.valueOf(getMessage()).startsWith(POLICY);
     }
 
+    boolean isDenial() {
+        return String.valueOf(getMessage()).startsWith("NOPERM ");
+    }
+
     boolean isTemporary() {
         return String.valueOf(getMessage()).startsWith("TRYAGAIN ");
     }

@@ -1,5 +1,6 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockName;
 
@@ -22,6 +23,8 @@ record Renewal(List<Plan> parts) {
     private static final Lua.Expression ONE = new Lua.Constant(1.0);
     private static final Lua.Expression KEY_COUNT = new Lua.Unary("#", new Lua.Name("KEYS"));
     private static final Lua.Expression EMPTY_LIST = new Lua.ListOf(List.of());
+    private static final KeyResult NO_KEY =
+            new KeyResult(0, false, List.of(new KeyResult.Key(KeyTransaction.NO_VALUE, 0, 0)));
 
     /** Splits a script, or returns null if it is not such a renewal. */
     static @Nullable Renewal of(KeyNames names, Scripts.Invocation call) {
@@ -77,9 +80,29 @@ record Renewal(List<Plan> parts) {
         return new Task(
                 parts.stream().map(part -> part.transaction().keys().get(0)).toList(),
                 /* isExclusive= */ false,
-                () -> combine(parts.stream().map(sender).toList()),
+                () ->
+                        combine(
+                                parts.stream()
+                                        .map(
+                                                part ->
+                                                        sender.apply(part)
+                                                                .exceptionallyCompose(
+                                                                        failure ->
+                                                                                onFailure(
+                                                                                        part,
+                                                                                        failure)))
+                                        .toList()),
                 Refusal::reply,
                 parts.stream().mapToLong(Plan::bytes).sum());
+    }
+
+    /**
+     * A lock whose right was revoked counts as lost. An error would end the renewal of the others.
+     */
+    private static CompletableFuture<Reply> onFailure(Plan part, Throwable failure) {
+        return failure.getCause() instanceof Refusal refusal && refusal.isDenial()
+                ? CompletableFuture.completedFuture(part.reply(NO_KEY))
+                : CompletableFuture.failedFuture(failure);
     }
 
     private static CompletableFuture<Reply> combine(List<CompletableFuture<Reply>> replies) {

@@ -13,6 +13,9 @@ sealed interface Reply {
     /** RESP's null array, which is the reply to a transaction whose watched keys have changed. */
     Reply NIL_ARRAY = new NilArray();
 
+    /** Closes the connection in place of a reply. */
+    Reply HANG_UP = new Several(List.of());
+
     /** Appends the reply in version 2 or 3 of the protocol. */
     void write(ByteBuf out, int version);
 

@@ -197,12 +197,15 @@ class ReentrantKeysTest {
                                 .settings("hold-format: 7")
                                 .start();
                 RespClient client = RespClient.to(held, held.leader())) {
-            Object reply = client.call("EVAL", LOCK, "1", "job", "me");
+            Object reply = client.run("HEXISTS job me");
             for (int i = 0; i < 20 && reply.toString().startsWith("-TRYAGAIN"); i++) {
-                reply = client.call("EVAL", LOCK, "1", "job", "me");
+                reply = client.run("HEXISTS job me");
             }
 
-            assertThat(reply).asString().startsWith("-REFUSED").contains("finalize-upgrade");
+            assertThat(client.call("EVAL", LOCK, "1", "job", "me"))
+                    .asString()
+                    .startsWith("-REFUSED")
+                    .contains("finalize-upgrade");
             assertThat(client.run("EXISTS job")).isEqualTo(0L);
         }
     }

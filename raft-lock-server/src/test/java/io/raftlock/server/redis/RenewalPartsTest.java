@@ -46,4 +46,10 @@ class RenewalPartsTest {
     void aScriptOnPlainKeysStaysAtomic() {
         assertThat(renewalIf("redis.call('get', KEYS[i]) == 'me'")).isNull();
     }
+
+    @Test
+    void aRevokedRightLosesOnlyItsOwnLock() {
+        assertThat(run(CompletableFuture.failedFuture(new Refusal("NOPERM no right")), DONE))
+                .isEqualTo(new Reply.Array(List.of(Reply.NIL, new Reply.Int(1))));
+    }
 }
