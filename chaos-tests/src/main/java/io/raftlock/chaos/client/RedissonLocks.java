@@ -1,5 +1,6 @@
 package io.raftlock.chaos.client;
 
+import io.netty.resolver.DefaultAddressResolverGroup;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.history.Event.Returned;
@@ -49,6 +50,9 @@ final class RedissonLocks implements Workload {
 
     private Config config() {
         Config config = new Config().setThreads(1).setNettyThreads(1);
+        // Only the JDK's resolver knows the host names of the run.
+        config.setAddressResolverGroupFactory(
+                (udp, tcp, dns) -> DefaultAddressResolverGroup.INSTANCE);
         SentinelServersConfig servers =
                 config.useSentinelServers()
                         .setMasterName("raft-lock")
@@ -81,6 +85,7 @@ final class RedissonLocks implements Workload {
                 hasProbed = true;
             }
         } catch (RedisException | CompletionException unavailable) {
+            System.err.println("Redisson cannot connect yet: " + unavailable);
             actor.gate().rest(actor.randomNanos(LONGEST_WAIT_MILLIS));
             return;
         }

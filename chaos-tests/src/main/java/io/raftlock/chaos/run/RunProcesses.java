@@ -257,6 +257,7 @@ final class RunProcesses implements AutoCloseable {
         if (Clients.countOfRedis(schedule) > 0) {
             String address = testBed.network().host(node).address();
             lines.add("redis-address: %s:%d".formatted(address, Network.REDIS_PORT));
+            lines.add("redis: {advertised-address: '%s:%d'}".formatted(node, Network.REDIS_PORT));
         }
         secrets.ifPresent(each -> lines.add(each.configuration(node)));
         return lines;
