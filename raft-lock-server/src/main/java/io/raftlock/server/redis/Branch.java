@@ -45,6 +45,7 @@ final class Branch {
 
     private final Map<String, Integer> keysByWord = new HashMap<>(2);
     private @Nullable Change receipt;
+    private boolean hasPublished;
     private Guard assumptions;
 
     Branch(PlanContext context, Guard assumptions) {
@@ -263,6 +264,14 @@ final class Branch {
     /** Creates or changes the count of a key that has not changed yet. An expiry must follow. */
     void count(int key, Action action, Bytes field) {
         changes[key] = new Change(key, action, field, NO_EXPIRY);
+    }
+
+    void publish() {
+        hasPublished = true;
+    }
+
+    boolean hasPublished() {
+        return hasPublished;
     }
 
     /** Leaves a receipt for the change to a key. */

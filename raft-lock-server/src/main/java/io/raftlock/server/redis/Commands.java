@@ -219,8 +219,7 @@ final class Commands {
         Plan plan = new Plan(names, script);
         Task task = transact(plan, arrivalNanos);
         return command.equals("EVAL")
-                ? task.withRefusalReply(
-                        refusal -> CountedCall.replyToEval(refusal, plan.transaction()))
+                ? task.withRefusalReply(refusal -> CountedCall.replyToEval(refusal, plan))
                 : task;
     }
 

@@ -31,9 +31,10 @@ record CountedCall(Upstreams upstreams, long arrivalNanos, BooleanSupplier hasCa
      * closed connection makes them resend it only until it succeeds. They use neither EVALSHA nor
      * receipts.
      */
-    static Reply replyToEval(Refusal refusal, KeyTransaction transaction) {
+    static Reply replyToEval(Refusal refusal, Plan plan) {
+        KeyTransaction transaction = plan.transaction();
         boolean isUnsafeToRetry =
-                transaction.usesCounts()
+                (transaction.usesCounts() || plan.publishes())
                         && !transaction.steps().isEmpty()
                         && transaction.steps().stream()
                                 .noneMatch(

@@ -49,6 +49,7 @@ final class Plan {
     private final KeyTransaction transaction;
     private final BitSet keysWithReturnedValue = new BitSet();
     private boolean readsValues;
+    private boolean publishes;
     private int replyElements;
     private long replyBytes;
 
@@ -72,6 +73,7 @@ final class Plan {
             replyElements = 0;
             ReplyBuilder replyBuilder = replyBuilder(branch, evaluator.apply(branch), 0);
             List<Change> changes = branch.changes();
+            publishes |= branch.hasPublished();
             outcomes.add(new Outcome(branch.assumptions(), replyBuilder));
             unexploredBranches.addAll(branch.alternatives());
             for (Change change : changes) {
@@ -214,6 +216,11 @@ final class Plan {
     /** Returns the estimated heap usage of the replies that were prepared for all branches. */
     long bytes() {
         return (long) outcomes.size() * OUTCOME_BYTES + replyBytes;
+    }
+
+    /** Whether any branch publishes to the channel of its lock. */
+    boolean publishes() {
+        return publishes;
     }
 
     KeyTransaction transaction() {

@@ -66,6 +66,7 @@ record ReleaseCalls(Branch branch, String lock) {
             throw new UnsupportedScript(
                     "publishes other than to the channel of a lock that it frees");
         }
+        branch.publish();
         return 0.0;
     }
 
