@@ -16,7 +16,9 @@
     <deb.maintainer>raft-lock &lt;root@localhost&gt;</deb.maintainer>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
+    <rocksdb.jar>rocksdbjni-${rocksdb.version}.jar</rocksdb.jar>
     <test.forks>3</test.forks>
+    <trim.phase>prepare-package</trim.phase>
   </properties>
   <dependencies>
     <dependency>
@@ -127,11 +129,17 @@
                 <data>
                   <type>archive</type>
                   <src>${project.build.directory}/raft-lock-${project.version}.tar.gz</src>
+                  <excludes>*/lib/${rocksdb.jar}</excludes>
                   <mapper>
                     <type>perm</type>
                     <strip>1</strip>
                     <prefix>/usr/share/raft-lock</prefix>
                   </mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/glibc/${rocksdb.jar}</src>
+                  <dst>/usr/share/raft-lock/lib/${rocksdb.jar}</dst>
                 </data>
                 <data>
                   <type>file</type>
@@ -201,6 +209,25 @@
       </plugin>
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Debian needs RocksDB's native library for every architecture, but only for glibc. -->
+            <id>trim-rocksdb</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>${trim.phase}</phase>
+            <configuration>
+              <skip>${bundle.current}</skip>
+              <target>
+                <delete dir="${project.build.directory}/glibc"/>
+                <zip destfile="${project.build.directory}/glibc/${rocksdb.jar}" filesonly="true">
+                  <zipfileset excludes="*-musl.so,*.jnilib,*.dll" src="${org.rocksdb:rocksdbjni:jar}"/>
+                </zip>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -210,6 +237,7 @@
       <id>fast</id>
       <properties>
         <bundle.files>raft-lock-${project.version}.tar.gz</bundle.files>
+        <trim.phase>none</trim.phase>
       </properties>
       <build>
         <plugins>

@@ -92,6 +92,11 @@ class ServiceIT {
     }
 
     @Test
+    void theDebianPackageLeavesOutTheLibrariesOfOtherSystems() throws IOException {
+        assertThat(Files.size(Unpacked.built("raft-lock_%s_all.deb"))).isLessThan(65_000_000);
+    }
+
+    @Test
     void theUnitIsValidAndGivesUpOnAWrongConfiguration() throws IOException {
         String output =
                 onMachine(
