@@ -15,6 +15,7 @@ import org.redisson.api.RedissonClient;
 import org.redisson.client.RedisException;
 import org.redisson.config.Config;
 import org.redisson.config.SentinelServersConfig;
+import org.redisson.config.SslVerificationMode;
 
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -59,6 +60,8 @@ final class RedissonLocks implements Workload {
                         .setMasterConnectionMinimumIdleSize(2)
                         .setSlaveConnectionMinimumIdleSize(1)
                         .setSslTrustManagerFactory(nodes.security().trust());
+        // Redisson sometimes connects by IP address, which the certificates do not have.
+        servers.setSslVerificationMode(SslVerificationMode.CA_ONLY);
         String scheme = nodes.security().trust() == null ? "redis://" : "rediss://";
         nodes.hosts()
                 .forEach(

@@ -61,6 +61,10 @@ final class NodeComplaints {
                                     + "[^\n]* already has a snapshot reader, current state is Probe"
                                     + "\n.*Replicator\\.onBlockTimeoutInNewThread\\("));
 
+    /** Redisson logs an error whenever a fault keeps it from polling or pinging a node. */
+    private static final List<Pattern> OF_REDISSON =
+            List.of(Pattern.compile("ERROR (SentinelConnectionManager|PingConnectionHandler) - "));
+
     /** Kind of the event with the difference between wall clock and monotonic clock. */
     private static final String CLOCKS = "clocks";
 
@@ -122,6 +126,7 @@ final class NodeComplaints {
                         .toList();
         return LogScan.DEFAULT
                 .allowing(OF_THE_ENGINE)
+                .allowing(OF_REDISSON)
                 .scan(log, line -> disk.stream().noneMatch(fault -> explains(fault, line)))
                 .stream()
                 .<Event>map(
