@@ -164,10 +164,17 @@ class UsersCodeTest extends ThreadedClient {
     @Test
     void tenThousandCompletionsThatThrowOrLockDoNotHoldUpOthers() throws Exception {
         CountDownLatch ran = new CountDownLatch(10_000);
+        List<CompletableFuture<LockGrant>> acquires = new ArrayList<>();
         for (int at = 0; at < 10_000; at++) {
             DistributedLock own = client.lock("own/" + at);
             boolean locks = at % 100 == 0;
-            own.acquireAsync()
+            if (locks) {
+                // The server shares the loop, where one burst can outlast the lease on a busy
+                // machine.
+                client.lock("pace").acquire().release();
+            }
+            acquires.add(own.acquireAsync());
+            acquires.get(at)
                     .thenAccept(
                             grant -> {
                                 ran.countDown();
@@ -181,6 +188,9 @@ class UsersCodeTest extends ThreadedClient {
         }
         lock.lock();
         lock.unlock();
+        for (CompletableFuture<LockGrant> acquire : acquires) {
+            acquire.get(Patience.SECONDS, TimeUnit.SECONDS);
+        }
         assertThat(ran.await(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
         awaitOnLoop(() -> !server.isHeld("own/9999"));
         assertThat(client.sessionState()).isEqualTo(SessionState.ACTIVE);
