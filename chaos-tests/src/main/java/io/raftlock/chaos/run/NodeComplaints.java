@@ -61,9 +61,11 @@ final class NodeComplaints {
                                     + "[^\n]* already has a snapshot reader, current state is Probe"
                                     + "\n.*Replicator\\.onBlockTimeoutInNewThread\\("));
 
-    /** Redisson logs an error whenever a fault keeps it from polling or pinging a node. */
+    /** Redisson logs an error whenever a fault keeps it from reaching a node. */
     private static final List<Pattern> OF_REDISSON =
-            List.of(Pattern.compile("ERROR (SentinelConnectionManager|PingConnectionHandler) - "));
+            List.of(
+                    Pattern.compile("ERROR (SentinelConnectionManager|PingConnectionHandler) - "),
+                    Pattern.compile("ERROR MasterSlaveEntry - Unable to change master"));
 
     /** Kind of the event with the difference between wall clock and monotonic clock. */
     private static final String CLOCKS = "clocks";
