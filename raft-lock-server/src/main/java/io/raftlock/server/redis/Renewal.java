@@ -80,20 +80,14 @@ record Renewal(List<Plan> parts) {
         return new Task(
                 parts.stream().map(part -> part.transaction().keys().get(0)).toList(),
                 /* isExclusive= */ false,
-                () ->
-                        combine(
-                                parts.stream()
-                                        .map(
-                                                part ->
-                                                        sender.apply(part)
-                                                                .exceptionallyCompose(
-                                                                        failure ->
-                                                                                onFailure(
-                                                                                        part,
-                                                                                        failure)))
-                                        .toList()),
+                () -> combine(parts.stream().map(part -> send(part, sender)).toList()),
                 Refusal::reply,
                 parts.stream().mapToLong(Plan::bytes).sum());
+    }
+
+    private static CompletableFuture<Reply> send(
+            Plan part, Function<Plan, CompletableFuture<Reply>> sender) {
+        return sender.apply(part).exceptionallyCompose(failure -> onFailure(part, failure));
     }
 
     /**
@@ -107,24 +101,22 @@ record Renewal(List<Plan> parts) {
 
     private static CompletableFuture<Reply> combine(List<CompletableFuture<Reply>> replies) {
         return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
-                .handle(
-                        (unused, failure) -> {
-                            if (failure == null) {
-                                return new Reply.Array(
-                                        replies.stream()
-                                                .flatMap(
-                                                        reply ->
-                                                                ((Reply.Array) reply.join())
-                                                                        .elements().stream())
-                                                .toList());
-                            }
-                            // An error promises that nothing took effect, and a 0 would stop a
-                            // watchdog.
-                            throw failure.getCause() instanceof Refusal refusal
-                                            && replies.stream().allMatch(Renewal::isRefused)
-                                    ? refusal
-                                    : new UnknownOutcome();
-                        });
+                .handle((unused, failure) -> replyOf(replies, failure));
+    }
+
+    private static Reply replyOf(
+            List<CompletableFuture<Reply>> replies, @Nullable Throwable failure) {
+        if (failure == null) {
+            List<Reply> elements = new ArrayList<>();
+            replies.forEach(reply -> elements.addAll(((Reply.Array) reply.join()).elements()));
+            return new Reply.Array(elements);
+        }
+        // An error promises that nothing took effect, and a 0 would stop a watchdog.
+        if (failure.getCause() instanceof Refusal refusal
+                && replies.stream().allMatch(Renewal::isRefused)) {
+            throw refusal;
+        }
+        throw new UnknownOutcome();
     }
 
     private static boolean isRefused(CompletableFuture<Reply> reply) {
