@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** The port for Redis clients. One thread owns all of its state. */
@@ -45,7 +44,7 @@ public final class RedisListener implements AutoCloseable {
 
     private final EventLoopGroup loops = Sockets.loops(1, "redis-io");
     private final Backlog backlog = new Backlog();
-    private final Semaphore largeCommands = new Semaphore(MAX_LARGE_COMMANDS);
+    private final LargeCommands largeCommands = new LargeCommands(MAX_LARGE_COMMANDS);
     private final @Nullable TlsPort tls;
     private final ConnectionLimit connectionLimit;
     private final Connector connector;

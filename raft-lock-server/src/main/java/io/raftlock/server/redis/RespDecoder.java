@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 
 /**
  * Decodes Redis commands: RESP arrays of bulk strings, or the plain lines (inline commands) that
@@ -37,8 +36,8 @@ final class RespDecoder extends ByteToMessageDecoder {
      */
     record Command(List<String> words, int bytes) {}
 
-    private final Semaphore largeCommands;
-    private boolean hasPermit;
+    private final LargeCommands largeCommands;
+    private boolean isLarge;
     private List<String> words = new ArrayList<>();
     private long wordsLeft;
 
@@ -54,19 +53,19 @@ final class RespDecoder extends ByteToMessageDecoder {
      *
      * @param largeCommands limits how many connections buffer more than {@link #MAX_COMMAND_BYTES}
      */
-    RespDecoder(Semaphore largeCommands) {
+    RespDecoder(LargeCommands largeCommands) {
         this.largeCommands = largeCommands;
     }
 
     @Override
     protected void handlerRemoved0(ChannelHandlerContext ctx) {
-        releasePermit();
+        endLargeCommand(ctx);
     }
 
-    private void releasePermit() {
-        if (hasPermit) {
-            hasPermit = false;
-            largeCommands.release();
+    private void endLargeCommand(ChannelHandlerContext ctx) {
+        if (isLarge) {
+            isLarge = false;
+            largeCommands.end(ctx.channel());
         }
     }
 
@@ -76,15 +75,14 @@ final class RespDecoder extends ByteToMessageDecoder {
             in.skipBytes(in.readableBytes());
         } else if (wordsLeft == 0 && in.getByte(in.readerIndex()) == 0) {
             // A frame from raft-lock's own client starts with a zero byte. Waiting for a line
-            // terminator would
-            // leave that client hanging.
+            // terminator would leave that client hanging.
             throw protocolError("this is the Redis port, and the request is binary");
         } else if (wordsLeft == 0) {
             beginCommand(readLine(in), out);
         } else if (wordBytes == NO_LENGTH) {
-            beginWord(readLine(in));
+            beginWord(ctx, readLine(in));
         } else {
-            readWord(in, out);
+            readWord(ctx, in, out);
         }
     }
 
@@ -111,7 +109,7 @@ final class RespDecoder extends ByteToMessageDecoder {
                         inlineWords.size() > MAX_WORDS ? List.of() : inlineWords, line.length()));
     }
 
-    private void beginWord(@Nullable String line) {
+    private void beginWord(ChannelHandlerContext ctx, @Nullable String line) {
         if (line == null) {
             return;
         }
@@ -120,14 +118,18 @@ final class RespDecoder extends ByteToMessageDecoder {
         }
         wordBytes = parseLength(line);
         commandBytes += wordBytes;
-        if (commandBytes > MAX_COMMAND_BYTES && !hasPermit && !isSkipping && !words.isEmpty()) {
-            hasPermit =
-                    Scripts.isEvalCommand(Words.upper(words.get(0))) && largeCommands.tryAcquire();
+        if (commandBytes > MAX_COMMAND_BYTES && !isLarge && !isSkipping && isEval()) {
+            isLarge = true;
+            largeCommands.begin(ctx.channel());
         }
-        isSkipping |= commandBytes > (hasPermit ? MAX_EVAL_BYTES : MAX_COMMAND_BYTES);
+        isSkipping |= commandBytes > (isLarge ? MAX_EVAL_BYTES : MAX_COMMAND_BYTES);
     }
 
-    private void readWord(ByteBuf in, List<Object> out) {
+    private boolean isEval() {
+        return !words.isEmpty() && Scripts.isEvalCommand(Words.upper(words.get(0)));
+    }
+
+    private void readWord(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (isSkipping) {
             int skipped = (int) Math.min(wordBytes, in.readableBytes());
             in.skipBytes(skipped);
@@ -149,7 +151,7 @@ final class RespDecoder extends ByteToMessageDecoder {
                             ? new Command(List.of(), 0)
                             : new Command(words, (int) commandBytes));
             words = new ArrayList<>();
-            releasePermit();
+            endLargeCommand(ctx);
         }
     }
 

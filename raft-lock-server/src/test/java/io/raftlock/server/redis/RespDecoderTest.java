@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.Semaphore;
 
 class RespDecoderTest {
     @Property(tries = 300)
@@ -37,7 +36,7 @@ class RespDecoderTest {
             sent.writeBytes(RespClient.encode(words));
             expected.add(isLarge ? List.of() : words);
         }
-        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(new Semaphore(1)));
+        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(new LargeCommands(1)));
         byte[] bytes = sent.toByteArray();
         int at = 0;
         while (at < bytes.length) {
@@ -60,7 +59,7 @@ class RespDecoderTest {
                 "SET 'a b'\n"
             })
     void aMalformedCommandEndsTheConversation(String text) {
-        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(new Semaphore(1)));
+        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(new LargeCommands(1)));
         assertThatExceptionOfType(CorruptedFrameException.class)
                 .isThrownBy(
                         () ->
@@ -71,18 +70,18 @@ class RespDecoderTest {
     }
 
     @Test
-    void onlySoManyConnectionsBufferALargeScriptCall() {
-        Semaphore permits = new Semaphore(1);
+    void aStalledSenderOfALargeScriptCallMakesRoomForAnother() {
+        LargeCommands limit = new LargeCommands(1);
         byte[] call = RespClient.encode(List.of("EVALSHA", "hash", "0", "a".repeat(60_000)));
-        EmbeddedChannel stalled = new EmbeddedChannel(new RespDecoder(permits));
-        EmbeddedChannel other = new EmbeddedChannel(new RespDecoder(permits));
+        EmbeddedChannel finished = new EmbeddedChannel(new RespDecoder(limit));
+        EmbeddedChannel stalled = new EmbeddedChannel(new RespDecoder(limit));
+        EmbeddedChannel other = new EmbeddedChannel(new RespDecoder(limit));
+        finished.writeInbound(Unpooled.wrappedBuffer(call));
         stalled.writeInbound(Unpooled.wrappedBuffer(call, 0, 1_000));
         other.writeInbound(Unpooled.wrappedBuffer(call));
-        assertThat(other.<RespDecoder.Command>readInbound().words()).isEmpty();
 
-        stalled.finishAndReleaseAll();
-        other.writeInbound(Unpooled.wrappedBuffer(call));
         assertThat(other.<RespDecoder.Command>readInbound().words()).hasSize(4);
-        assertThat(permits.availablePermits()).isOne();
+        assertThat(stalled.isOpen()).isFalse();
+        assertThat(finished.isOpen()).isTrue();
     }
 }
