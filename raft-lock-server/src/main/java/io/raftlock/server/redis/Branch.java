@@ -18,9 +18,7 @@ import io.raftlock.server.redis.LuaValues.Ttl;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -43,7 +41,6 @@ final class Branch {
     /** The net effect of the writes so far, by key index. */
     private final @Nullable Change[] changes = new Change[KeyTransaction.MAX_KEYS];
 
-    private final Map<String, Integer> keysByWord = new HashMap<>(2);
     private @Nullable Change receipt;
     private boolean hasPublished;
     private Guard assumptions;
@@ -93,8 +90,7 @@ final class Branch {
 
     /** Returns the index of the key that a command argument names. */
     int key(String word) {
-        // Cached, because decoding a key is far more expensive than an evaluation step.
-        return keysByWord.computeIfAbsent(word, unused -> key(context.names().lockNameOf(word)));
+        return context.key(word);
     }
 
     int key(LockName name) {
@@ -103,6 +99,10 @@ final class Branch {
 
     int database() {
         return context.names().database();
+    }
+
+    Bytes receiptId(String name, String result) {
+        return context.receiptId(name, result);
     }
 
     /** Deducts evaluation steps from the budget that all branches share. */

@@ -44,7 +44,6 @@ final class Plan {
     /** The test results that select a branch, and the builder of that branch's reply. */
     private record Outcome(Guard guard, ReplyBuilder replyBuilder) {}
 
-    private final PlanContext context;
     private final List<Outcome> outcomes = new ArrayList<>(2);
     private final KeyTransaction transaction;
     private final BitSet keysWithReturnedValue = new BitSet();
@@ -64,7 +63,7 @@ final class Plan {
     }
 
     Plan(KeyNames names, int maxSteps, Function<Branch, Object> evaluator) {
-        context = new PlanContext(names, maxSteps);
+        PlanContext context = new PlanContext(names, maxSteps);
         Map<Change, Set<Guard>> guardsByChange = new LinkedHashMap<>();
         Deque<Guard> unexploredBranches = new ArrayDeque<>(List.of(Guard.ALWAYS));
         while (!unexploredBranches.isEmpty()) {
@@ -143,7 +142,7 @@ final class Plan {
             if (depth == MAX_REPLY_DEPTH || replyElements > MAX_REPLY_ELEMENTS) {
                 throw new UnsupportedScript("returns too large a table");
             }
-            context.spendSteps(table.length());
+            branch.spendSteps(table.length());
             List<ReplyBuilder> builders = new ArrayList<>();
             table.elements()
                     .forEach(element -> builders.add(replyBuilder(branch, element, depth + 1)));

@@ -1,5 +1,6 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.KeyTransaction.Check;
 import io.raftlock.protocol.KeyTransaction.Guard;
@@ -9,7 +10,10 @@ import io.raftlock.protocol.LockName;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The state shared by all branches of a {@link Plan}: the keys, the tests on those keys, and the
@@ -22,6 +26,10 @@ final class PlanContext {
     private final List<LockName> keys = new ArrayList<>(1);
     private final List<Test> tests = new ArrayList<>(2);
     private int stepsLeft;
+
+    // Each branch asks for the same keys and receipts, which are expensive to decode and hash.
+    private final Map<String, Integer> keysByWord = new HashMap<>(2);
+    private final Map<List<String>, Bytes> receiptIds = new HashMap<>(4);
 
     PlanContext(KeyNames names, int maxSteps) {
         stepsLeft = maxSteps;
@@ -45,6 +53,22 @@ final class PlanContext {
         if (stepsLeft < 0) {
             throw new UnsupportedScript("has too many loops or branches");
         }
+    }
+
+    /**
+     * A collision of these 64 bits would skip a release, so that the lock is held until it expires.
+     */
+    Bytes receiptId(String name, String result) {
+        return receiptIds.computeIfAbsent(
+                List.of(name, result), unused -> shortHash(names.database() + name + result));
+    }
+
+    private static Bytes shortHash(String text) {
+        return new Bytes(Arrays.copyOf(Words.sha1(text), Long.BYTES));
+    }
+
+    int key(String word) {
+        return keysByWord.computeIfAbsent(word, unused -> key(names.lockNameOf(word)));
     }
 
     /** Returns the index of a key, adding the key if it is new. */

@@ -1,8 +1,6 @@
 package io.raftlock.server.redis;
 
-import io.raftlock.protocol.Bytes;
-
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -27,7 +25,8 @@ record ReleaseCalls(Branch branch, String lock) {
 
     Object run(String command, List<Object> arguments) {
         branch.spendSteps(STEPS_PER_CALL + arguments.size());
-        List<String> words = arguments.stream().map(LuaValues::text).toList();
+        List<String> words = new ArrayList<>(arguments.size());
+        arguments.forEach(argument -> words.add(LuaValues.text(argument)));
         int key = branch.key(lock);
         if (command.equals("PUBLISH")) {
             return publish(key, words);
@@ -39,7 +38,7 @@ record ReleaseCalls(Branch branch, String lock) {
         }
         if (command.equals("GET") && words.size() == 2) {
             for (String result : RESULTS) {
-                if (branch.hadReceipt(key, id(receipt, result))) {
+                if (branch.hadReceipt(key, branch.receiptId(receipt, result))) {
                     return result;
                 }
             }
@@ -50,7 +49,8 @@ record ReleaseCalls(Branch branch, String lock) {
                 && RESULTS.contains(words.get(2))
                 && words.get(3).equalsIgnoreCase("PX")
                 && Words.integer(words.get(4)) > 0) {
-            branch.keepReceipt(key, id(receipt, words.get(2)), Words.integer(words.get(4)));
+            branch.keepReceipt(
+                    key, branch.receiptId(receipt, words.get(2)), Words.integer(words.get(4)));
             return new LuaValues.Status(false, "OK");
         }
         throw new UnsupportedScript(
@@ -68,13 +68,5 @@ record ReleaseCalls(Branch branch, String lock) {
         }
         branch.publish();
         return 0.0;
-    }
-
-    /**
-     * A collision of these 64 bits would skip a release, so that the lock is held until it expires.
-     */
-    private Bytes id(String receipt, String result) {
-        return new Bytes(
-                Arrays.copyOf(Words.sha1(branch.database() + receipt + result), Long.BYTES));
     }
 }
