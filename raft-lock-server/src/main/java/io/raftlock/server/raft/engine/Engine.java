@@ -21,7 +21,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -62,6 +61,8 @@ public final class Engine {
     static final Map<String, String> JRAFT_PROPERTIES =
             Map.of(
                     "jraft.rpc.closure.threadpool.size.max", "500",
+                    // The default is one permanent thread per processor.
+                    "jraft.rpc.closure.threadpool.size.min", "0",
                     // Disable buffer caching. Each thread that has ever sent entries would keep
                     // buffers as large as the largest request: megabytes that count towards no
                     // memory limit.
@@ -130,7 +131,9 @@ public final class Engine {
         StorageOptionsFactory.registerRocksDBOptions(RocksDBLogStorage.class, options);
         ColumnFamilyOptions family =
                 StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions()
-                        .setWriteBufferSize(WRITE_BUFFER_BYTES);
+                        .setWriteBufferSize(WRITE_BUFFER_BYTES)
+                        // A Bloom filter would take 2 MiB per memtable, for reads that are rare.
+                        .setMemtablePrefixBloomSizeRatio(0);
         StorageOptionsFactory.registerRocksDBColumnFamilyOptions(RocksDBLogStorage.class, family);
     }
 
@@ -177,11 +180,7 @@ public final class Engine {
 
     private static ThreadPoolExecutor pool(
             int threads, LinkedBlockingQueue<Runnable> queue, String name) {
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(
-                        threads, threads, 60, TimeUnit.SECONDS, queue, daemonThreadFactory(name));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        return new GrowingPool(threads, queue, daemonThreadFactory(name));
     }
 
     private static ThreadFactory daemonThreadFactory(String name) {

@@ -6,8 +6,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the engine's callbacks on pool threads, except for the <i>send task</i>, which makes a
@@ -21,9 +19,7 @@ import java.util.concurrent.TimeUnit;
  * finds more to send submits the same task with its own lock held, so in that case the task runs on
  * a pool thread.
  */
-final class EnginePool extends ThreadPoolExecutor {
-    private static final int IDLE_SECONDS = 60;
-
+final class EnginePool extends GrowingPool {
     /**
      * The class name prefix of the send task. It is a lambda, so it can be recognized only by the
      * name of its enclosing class, the engine's log manager.
@@ -37,14 +33,7 @@ final class EnginePool extends ThreadPoolExecutor {
     private static final ThreadLocal<Boolean> IS_SENDING = ThreadLocal.withInitial(() -> false);
 
     EnginePool(int threads, ThreadFactory factory) {
-        super(
-                threads,
-                threads,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                factory);
-        allowCoreThreadTimeOut(true);
+        super(threads, new LinkedBlockingQueue<>(), factory);
     }
 
     @Override

@@ -54,10 +54,7 @@ public final class NettyRpcServer implements RpcServer {
      */
     static final int MAX_CONNECTIONS = 64;
 
-    /**
-     * The number of event loops. They are assigned round-robin, so each of a cluster's few
-     * connections gets its own.
-     */
+    /** Enough event loops for each connection in a cluster of five to have its own. */
     private static final int LOOPS = 12;
 
     private static final WriteBufferWaterMark RESPONSE_WATER_MARK =
@@ -71,7 +68,7 @@ public final class NettyRpcServer implements RpcServer {
     private final ConnectionLimit limit =
             new ConnectionLimit(MAX_CONNECTIONS, CloseOnError.CONNECTION_LOG);
     private final EventLoopGroup acceptor = Sockets.loops(1, "raft-accept");
-    private final EventLoopGroup loops = Sockets.loops(LOOPS, "raft-in");
+    private final EventLoopGroup loops = new InboundLoops(LOOPS);
     private volatile @Nullable Channel serverChannel;
     private volatile SenderFilter senderFilter = SenderFilter.ACCEPT_ALL;
     private volatile BiConsumer<String, Channel> leaderListener = (sender, connection) -> {};
