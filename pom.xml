@@ -329,6 +329,12 @@
                 <exportAntProperties>true</exportAntProperties>
                 <target>
                   <mkdir dir="${project.build.outputDirectory}"/>
+                  <!-- With this option, a plain jar is about to replace the bundle. -->
+                  <delete>
+                    <fileset dir="${project.build.directory}" includes=".bundled">
+                      <selector if="maven.jar.forceCreation"/>
+                    </fileset>
+                  </delete>
                   <!-- Deletes all targets if one is missing or older than a source. Folders reveal deleted files. -->
                   <dependset>
                     <sources>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.harness.host.Programs;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,7 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** What the scripts build, which build they run, and how they report tests, with a fake Maven. */
+/**
+ * What the scripts build, which build they run, and how they report tests, mostly with a fake
+ * Maven.
+ */
 class BuildScriptsTest {
     private static final String FUNCTIONS =
             """
@@ -113,5 +117,21 @@ class BuildScriptsTest {
                                 System.getProperty("java.home")));
         assertThat(result.exitCode()).as(result.output()).isZero();
         return result.output().strip();
+    }
+
+    @Test
+    @Tag("slow")
+    void aJarThatIsBuiltAgainStillBundlesTheEngine() {
+        String script =
+                """
+                cp "$CHECKOUT/pom.xml" .
+                cp -r "$CHECKOUT/.mvn" .
+                cp -r "$CHECKOUT"/engine-queues/{pom.xml,src} engine-queues
+                for option in -Dquick -Dmaven.jar.forceCreation; do
+                    mvn -B -q -f engine-queues -Dquick -Dmaven.test.skip $option package
+                done
+                "$JAVA_HOME/bin/jar" tf engine-queues/target/quick/raft-lock-*.jar
+                """;
+        assertThat(run(script)).contains("com/alipay/sofa/jraft/Node.class");
     }
 }
