@@ -1,5 +1,7 @@
 package io.raftlock.bench.load;
 
+import java.util.Collection;
+
 /** The middle of some figures. */
 public final class Median {
     private Median() {}
@@ -11,5 +13,10 @@ public final class Median {
      */
     public static double of(double[] sorted) {
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+
+    /** Returns the median of at least one figure, in any order. */
+    public static double of(Collection<Double> figures) {
+        return of(figures.stream().mapToDouble(Double::doubleValue).sorted().toArray());
     }
 }

@@ -42,6 +42,14 @@ public record ProcessUsage(long pid) {
         return status("VmRSS:") * 1024;
     }
 
+    /** Returns the CPU time so far, including that of the children that a launcher waited for. */
+    public double cpuSeconds() throws IOException {
+        String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+        // Fields 14 to 17 are in hundredths of a second. Field 3 follows the program's name.
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+        return Stream.of(fields).skip(11).limit(4).mapToLong(Long::parseLong).sum() / 100.0;
+    }
+
     public long threads() throws IOException {
         return status("Threads:");
     }

@@ -1,5 +1,6 @@
 package io.raftlock.bench.redis;
 
+import io.raftlock.bench.load.Median;
 import io.raftlock.bench.peer.Peer;
 import io.raftlock.bench.peer.PeerLock;
 import io.raftlock.bench.peer.PeerSystem;
@@ -146,10 +147,10 @@ public final class RatesCommand implements Callable<Integer> {
                 Locale.ROOT,
                 "%s: this build %.1f, %s %.1f, median ratio %.2f%n",
                 what,
-                median(ownFigures),
+                Median.of(ownFigures),
                 otherBuild == null ? "Redis" : otherBuild,
-                median(otherFigures),
-                median(ratios));
+                Median.of(otherFigures),
+                Median.of(ratios));
     }
 
     private double rate(Peer client, int callers, long millis) throws Exception {
@@ -204,10 +205,6 @@ public final class RatesCommand implements Callable<Integer> {
             lock.release();
             millis.add((grantedNanos.get(1, TimeUnit.MINUTES) - releasedNanos) / 1e6);
         }
-        return median(millis);
-    }
-
-    private static double median(List<Double> figures) {
-        return figures.stream().sorted().toList().get(figures.size() / 2);
+        return Median.of(millis);
     }
 }

@@ -58,12 +58,15 @@ public final class Leaders {
      */
     public static void awaitAllJoined(PeerSystem system, Servers servers) {
         IntStream.range(0, servers.endpoints().size())
-                .forEach(
-                        server ->
-                                Await.until(
-                                        "server %d has joined".formatted(server + 1),
-                                        START_BOUND,
-                                        () -> role(system, servers, server) != Role.NONE));
+                .forEach(server -> awaitJoined(system, servers, server));
+    }
+
+    /** Waits until one server, numbered from 0, leads or follows. */
+    public static void awaitJoined(PeerSystem system, Servers servers, int server) {
+        Await.until(
+                "server %d has joined".formatted(server + 1),
+                START_BOUND,
+                () -> role(system, servers, server) != Role.NONE);
     }
 
     private static Role role(PeerSystem system, Servers servers, int server) {

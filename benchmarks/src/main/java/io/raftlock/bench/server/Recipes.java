@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -43,6 +44,8 @@ public final class Recipes {
     /** The same, with the default heap. */
     public static final List<String> DEFAULT_NODE =
             Stream.concat(Stream.of(HEAP), NODE_OPTIONS.stream()).toList();
+
+    private static final Pattern MALLOC_DEFAULT = Pattern.compile("(MALLOC_\\w+):-(\\d+)");
 
     static final int SERVERS = 3;
 
@@ -154,6 +157,18 @@ public final class Recipes {
         return three(number -> node(build, number, List.of(HEAP)));
     }
 
+    static List<Launch> launchedNodes(Distribution build, Path cache) {
+        List<String> command =
+                List.of(
+                        "env",
+                        "RAFT_LOCK_CACHE_DIR=" + cache,
+                        launcherOf(build).toString(),
+                        "server",
+                        "--config",
+                        "@config@");
+        return three(number -> node(number, command));
+    }
+
     static List<Launch> largeNodes() {
         return three(number -> node(Distribution.find(), number, LARGE));
     }
@@ -174,19 +189,29 @@ public final class Recipes {
 
     private static Launch node(Distribution build, int number, List<String> options) {
         List<String> flags = new ArrayList<>(options);
-        flags.addAll(launcherOptions(build));
-        return node(number, build.server(flags, Path.of("@config@")));
+        // Leave out what the launcher of an older commit does not set.
+        String launcher = readLauncher(build);
+        NODE_OPTIONS.stream().filter(launcher::contains).forEach(flags::add);
+        List<String> command = new ArrayList<>(List.of("env"));
+        MALLOC_DEFAULT
+                .matcher(launcher)
+                .results()
+                .forEach(found -> command.add(found.group(1) + "=" + found.group(2)));
+        command.addAll(build.server(flags, Path.of("@config@")));
+        return node(number, command);
     }
 
-    /** Leaves out the options that the launcher of an older commit does not set. */
-    private static List<String> launcherOptions(Distribution build) {
+    private static Path launcherOf(Distribution build) {
         boolean isQuick = build.jar().resolveSibling("").endsWith("quick");
-        Path launcher =
-                build.jar()
-                        .resolveSibling(isQuick ? "../../.." : "../..")
-                        .resolve("scripts/raft-lock");
+        return build.jar()
+                .resolveSibling(isQuick ? "../../.." : "../..")
+                .resolve("scripts/raft-lock");
+    }
+
+    private static String readLauncher(Distribution build) {
+        Path launcher = launcherOf(build);
         try {
-            return NODE_OPTIONS.stream().filter(Files.readString(launcher)::contains).toList();
+            return Files.readString(launcher);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the JVM options in " + launcher, e);
         }

@@ -74,6 +74,12 @@ public final class Servers implements AutoCloseable {
         return start(Recipes.nodes(build), yaml, folder, site);
     }
 
+    /** Starts nodes with the build's own launcher, which keeps class data in {@code cache}. */
+    public static Servers launchBuild(Distribution build, Path cache, Path folder, Site site)
+            throws IOException {
+        return start(Recipes.launchedNodes(build, cache), List.of(), folder, site);
+    }
+
     private static Servers start(
             List<Launch> launches, List<String> settings, Path folder, Site site)
             throws IOException {
