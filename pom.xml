@@ -487,6 +487,8 @@
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial</arg>
+            <!-- The default generates code for each concatenation at run time, which slows every start. -->
+            <arg>-XDstringConcat=inline</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <!-- Netty tells of a failed write by closing the channel; nobody waits for each future. -->
@@ -797,7 +799,9 @@
             <configuration>
               <failOnWarning>false</failOnWarning>
               <showWarnings>false</showWarnings>
-              <compilerArgs combine.self="override"/>
+              <compilerArgs combine.self="override">
+                <arg>-XDstringConcat=inline</arg>
+              </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
             </configuration>
           </plugin>

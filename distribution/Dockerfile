@@ -10,8 +10,9 @@ COPY bin/raft-lock bin/class-data bin/lib*.sh /opt/raft-lock/bin/
 COPY raft-lock-server-*.jar /opt/raft-lock/
 # The archive may have been unpacked with a strict umask.
 RUN find /opt/raft-lock ! -perm -o=r -exec chmod a+rX {} +
-# A built-in class-data archive speeds up commands, even in a container that runs only one.
+# Built-in class-data archives speed up even the first start in a container.
 RUN /opt/raft-lock/bin/class-data || echo "The commands will start without an archive."
+RUN /opt/raft-lock/bin/class-data --node || echo "The node will start without an archive."
 
 # A node also needs RAFT_LOCK_NODE_ID and RAFT_LOCK_MEMBERS.
 ENV PATH=/opt/raft-lock/bin:$PATH

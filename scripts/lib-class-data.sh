@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # It shares variables with lib.sh.
-# Finds the class-data archive for a command, and has a missing one written. An archive is code that
+# Finds the class-data archive for a command or a node, and has a missing one written. An archive is code that
 # the JVM runs unchecked, so it is only taken from where no other user can have put it.
 
-# Archives of other installations and versions that are kept, at about 35 MB each.
+# Archives of other installations and versions that are kept of each kind, at 40 to 50 MB each.
 kept_archives=3
 
 # Whether only this user can write to the directory, and only this user or root can replace it.
@@ -26,9 +26,9 @@ is_private() {
 
 # Writes an archive, detached from the caller: nobody waits for it, or for a descriptor that it has.
 write_archive() {
-    local cache=$1 archive=$2 file fd
+    local kind=$1 cache=$2 archive=$3 file fd
     # The marker keeps commands that start together from writing it too, and stays if that fails.
-    find "$cache" -maxdepth 1 -name 'commands-*.jsa.*' -mmin +60 -exec rm -rf {} + || true
+    find "$cache" -maxdepth 1 -name "$kind-*.jsa.*" -mmin +60 -exec rm -rf {} + || true
     mkdir "$archive.busy" || return 0
     (
         for file in /proc/self/fd/*; do
@@ -38,17 +38,26 @@ write_archive() {
         cd /
         # shellcheck disable=SC2016 # The new shell expands them.
         JAVA_HOME=${java[0]%/bin/java} setsid -f nice bash -c '
-            cd "$2" && ls -t commands-*.jsa | tail -n "+$4" | xargs rm -f
-            "$1" "$3" && rmdir "$3.busy"' \
-            class-data "$scripts/class-data" "$cache" "$archive" $((kept_archives + 1))
+            # A service manager stops it together with the node, whose next start can try again.
+            trap "rmdir \"\$3.busy\"; exit" TERM
+            cd "$2" && ls -t "$5"-*.jsa | tail -n "+$4" | xargs rm -f
+            if [[ $5 == node ]]; then "$1" --node "$3"; else "$1" "$3"; fi && rmdir "$3.busy"' \
+            class-data "$scripts/class-data" "$cache" "$archive" $((kept_archives + 1)) "$kind"
     ) </dev/null >/dev/null
 }
 
-# Sets archive to the file for that jar and the Java that was found. Fails if there is none yet.
+is_in_container() {
+    (($$ == 1)) || [[ -n ${KUBERNETES_SERVICE_HOST-} || -e /.dockerenv || -e /run/.containerenv ]]
+}
+
+# Usage: find_archive commands|node JAR. Sets archive to the file for that jar and the Java that was
+# found. Fails if there is none yet.
 find_archive() {
-    local jar=$1 home=${java[0]%/bin/java} cache parent key
-    archive=$server_target/commands.jsa
+    local kind=$1 jar=$2 home=${java[0]%/bin/java} cache parent key
+    archive=$server_target/$kind.jsa
     [[ ! -f $archive ]] || return 0
+    # The writer would count towards the container's memory limit, and /tmp would not outlive the node.
+    [[ $kind != node || -n ${RAFT_LOCK_CACHE_DIR-} ]] || ! is_in_container || return 1
     cache=${RAFT_LOCK_CACHE_DIR:-${TMPDIR:-/tmp}/raft-lock-$EUID}
     [[ $cache == /* && $OSTYPE == linux* ]] || return 1
     [[ -d $cache ]] || mkdir -m 700 "$cache" || [[ -d $cache ]] || return 1
@@ -59,8 +68,8 @@ find_archive() {
     is_private "$cache" || return 1
     # The JVM compares sizes and modification times, but reproducible builds all have the same time.
     key=$(stat -L -c '%n %s %i %Z' "$home/lib/modules" "$jar" "$server_target"/lib/*.jar | cksum) || return 1
-    archive=$cache/commands-${key%% *}.jsa
+    archive=$cache/$kind-${key%% *}.jsa
     [[ ! -f $archive || ! -O $archive ]] || return 0
-    write_archive "$cache" "$archive"
+    write_archive "$kind" "$cache" "$archive"
     return 1
 }

@@ -43,7 +43,7 @@ run_unit() (
     # shellcheck disable=SC2046 # split on purpose
     exec unshare --mount bash -ec 'in_unit_mounts "$@"' - "/var/lib/$(unit_value StateDirectory)" \
         setpriv --reuid "$user" --regid "$user" --init-groups --no-new-privs --bounding-set -all \
-        env -i PATH=/usr/bin:/bin JAVA_HOME="$JAVA_HOME" \
+        env -i PATH=/usr/bin:/bin JAVA_HOME="$JAVA_HOME" $(unit_value Environment) \
         $(grep -v '^#' "$(unit_value EnvironmentFile)") "$@" $(unit_value "${unit_command:-ExecStart}")
 )
 

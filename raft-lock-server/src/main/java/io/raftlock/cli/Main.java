@@ -87,6 +87,8 @@ public final class Main {
         StandardOutput output = StandardOutput.install();
         if (isCommand("server", args)) {
             QueuedAppender.install();
+            // Pool buffers in chunks of 1 MiB instead of 4. Netty keeps two chunks per processor.
+            System.getProperties().putIfAbsent("io.netty.allocator.maxOrder", "7");
         } else {
             // Redirect System.out, so that a Logback configuration meant for a node cannot mix log
             // lines into the command's result, which goes to StandardOutput.

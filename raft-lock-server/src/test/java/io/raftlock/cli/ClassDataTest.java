@@ -100,4 +100,34 @@ class ClassDataTest {
                 "trap 'rm commands.jsa' EXIT; cp first/*.jsa commands.jsa; RAFT_LOCK_CACHE_DIR=none source_of";
         assertThat(installed.run(FUNCTIONS + script)).isEqualTo("no locks\nshared objects");
     }
+
+    @Test
+    void aNodeWritesAnArchiveForItsNextStartAndSurvivesADamagedOne() {
+        // Without a configuration, the node exits once it has loaded its first classes.
+        String script =
+                """
+                mkdir plain; printf '#!/bin/sh\\nexec "$@"' >plain/nice; chmod +x plain/nice
+                start() {
+                    PATH=$PWD/plain:$PATH RAFT_LOCK_JAVA_OPTS=-Xlog:class+load:file=loaded raft-lock server 2>/dev/null || echo $?
+                    grep -F ' io.raftlock.server.config.ConfigLoader ' loaded | grep -o 'shared objects\\|\\.jar'
+                }
+                start; await_writer; start
+                chmod u+w "$RAFT_LOCK_CACHE_DIR"/node-*.jsa
+                truncate -s 9M "$RAFT_LOCK_CACHE_DIR"/node-*.jsa
+                start
+                """;
+        assertThat(installed.run(FUNCTIONS + script).lines())
+                .containsExactly("2", ".jar", "2", "shared objects", "2", ".jar");
+    }
+
+    @Test
+    void aNodeInAContainerWritesNoArchiveUnlessItIsGivenADirectory() {
+        String script =
+                """
+                unset RAFT_LOCK_CACHE_DIR; mkdir pod
+                TMPDIR=$PWD/pod KUBERNETES_SERVICE_HOST=127.0.0.1 raft-lock server 2>/dev/null || echo $?
+                ls pod
+                """;
+        assertThat(installed.run(script)).isEqualTo("2");
+    }
 }

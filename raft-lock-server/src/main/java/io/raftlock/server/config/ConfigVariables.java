@@ -52,11 +52,13 @@ final class ConfigVariables {
 
     /** Returns the variable for a key. All entries of a list share one variable. */
     static String nameOf(String key) {
-        return PREFIX + withoutIndex(key).toUpperCase(Locale.ROOT).replaceAll("[.-]", "_");
+        return PREFIX
+                + withoutIndex(key).toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
     }
 
     private static String withoutIndex(String key) {
-        return key.replaceFirst("\\[.*", "");
+        int bracket = key.indexOf('[');
+        return bracket < 0 ? key : key.substring(0, bracket);
     }
 
     /**
@@ -112,15 +114,14 @@ final class ConfigVariables {
      */
     List<String> warnings(Set<String> variableNames) {
         List<String> warnings = new ArrayList<>();
+        List<String> knownNames = KEYS.stream().map(ConfigVariables::nameOf).toList();
         for (String name : variableNames.stream().sorted().toList()) {
-            List<String> similarNames =
-                    KEYS.stream()
-                            .filter(
-                                    key ->
-                                            startsWithFirstWordOf(name, key)
-                                                    || isTypoOf(name, nameOf(key)))
-                            .map(ConfigVariables::nameOf)
-                            .toList();
+            List<String> similarNames = new ArrayList<>();
+            for (String known : knownNames) {
+                if (startsWithFirstWordOf(name, known) || isTypoOf(name, known)) {
+                    similarNames.add(known);
+                }
+            }
             if (!similarNames.isEmpty()
                     && !similarNames.contains(name)
                     && !isUsedByFile(name)
@@ -133,8 +134,9 @@ final class ConfigVariables {
         return warnings;
     }
 
-    private static boolean startsWithFirstWordOf(String variable, String key) {
-        return variable.startsWith(nameOf(key.replaceFirst("([.-]).*", "$1")));
+    private static boolean startsWithFirstWordOf(String variable, String known) {
+        int separator = known.indexOf('_', PREFIX.length());
+        return variable.regionMatches(0, known, 0, separator < 0 ? known.length() : separator + 1);
     }
 
     /** Whether the names differ in at most two adjacent characters. */
