@@ -46,6 +46,11 @@ write_archive() {
     ) </dev/null >/dev/null
 }
 
+# The JVM detects a damaged archive by its checksums, but crashes on a truncated one.
+is_complete() {
+    [[ -f $1 && $(tail -c 8 "$1") == complete ]]
+}
+
 is_in_container() {
     (($$ == 1)) || [[ -n ${KUBERNETES_SERVICE_HOST-} || -e /.dockerenv || -e /run/.containerenv ]]
 }
@@ -55,7 +60,7 @@ is_in_container() {
 find_archive() {
     local kind=$1 jar=$2 home=${java[0]%/bin/java} cache parent key
     archive=$server_target/$kind.jsa
-    [[ ! -f $archive ]] || return 0
+    ! is_complete "$archive" || return 0
     # The writer would count towards the container's memory limit, and /tmp would not outlive the node.
     [[ $kind != node || -n ${RAFT_LOCK_CACHE_DIR-} ]] || ! is_in_container || return 1
     cache=${RAFT_LOCK_CACHE_DIR:-${TMPDIR:-/tmp}/raft-lock-$EUID}
@@ -69,7 +74,7 @@ find_archive() {
     # The JVM compares sizes and modification times, but reproducible builds all have the same time.
     key=$(stat -L -c '%n %s %i %Z' "$home/lib/modules" "$jar" "$server_target"/lib/*.jar | cksum) || return 1
     archive=$cache/$kind-${key%% *}.jsa
-    [[ ! -f $archive || ! -O $archive ]] || return 0
+    [[ ! -O $archive ]] || ! is_complete "$archive" || return 0
     write_archive "$kind" "$cache" "$archive"
     return 1
 }

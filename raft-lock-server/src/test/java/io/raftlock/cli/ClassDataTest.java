@@ -102,7 +102,7 @@ class ClassDataTest {
     }
 
     @Test
-    void aNodeWritesAnArchiveForItsNextStartAndSurvivesADamagedOne() {
+    void aNodeWritesAnArchiveForItsNextStartAndReplacesATruncatedOne() {
         // Without a configuration, the node exits once it has loaded its first classes.
         String script =
                 """
@@ -114,10 +114,11 @@ class ClassDataTest {
                 start; await_writer; start
                 chmod u+w "$RAFT_LOCK_CACHE_DIR"/node-*.jsa
                 truncate -s 9M "$RAFT_LOCK_CACHE_DIR"/node-*.jsa
-                start
+                rm plain/nice; start
+                compgen -G "$RAFT_LOCK_CACHE_DIR/*.busy" | wc -l
                 """;
-        assertThat(installed.run(FUNCTIONS + script).lines())
-                .containsExactly("2", ".jar", "2", "shared objects", "2", ".jar");
+        assertThat(installed.run(FUNCTIONS + script))
+                .isEqualTo("2\n.jar\n2\nshared objects\n2\n.jar\n1");
     }
 
     @Test
