@@ -139,7 +139,9 @@ final class NodeComplaints {
     }
 
     private boolean explains(FaultInterval fault, String line) {
-        return timesOf(line).stream().anyMatch(at -> fault.touches(at - LATER_NANOS, at));
+        // A line's timestamp is rounded down to a millisecond.
+        return timesOf(line).stream()
+                .anyMatch(at -> fault.touches(at - LATER_NANOS, at + NANOS_PER_MILLI - 1));
     }
 
     /** Returns the possible times of a line. A line without a timestamp gets the end of the run. */

@@ -25,7 +25,8 @@ class NodeComplaintsTest {
             RunHistory.of(
                     List.of(
                             new Event.PhaseBegan(0, Event.Phase.START),
-                            new Event.FaultBegan(10 * SECOND, 0, "SYNC_ERROR", "n1", "n1", 1),
+                            new Event.FaultBegan(
+                                    10 * SECOND + 400_000, 0, "SYNC_ERROR", "n1", "n1", 1),
                             new Event.FaultEnded(20 * SECOND, 0, "SYNC_ERROR", "proof"),
                             new Event.FaultBegan(30 * SECOND, 1, "KILL", "n1", "n1", 1),
                             new Event.FaultEnded(40 * SECOND, 1, "KILL", "proof"),
@@ -41,6 +42,12 @@ class NodeComplaintsTest {
     void anErrorWhileTheDiskFailsAndTheNodesClockIsWrongHasAReason() throws IOException {
         assertThat(found("n1", "01:00:15.000")).isEmpty();
         assertThat(found("n1", "02:00:15.000")).hasSize(1);
+    }
+
+    @Test
+    void anErrorInTheMillisecondInWhichTheFaultBeganHasAReason() throws IOException {
+        assertThat(found("n1", "00:00:10.000")).isEmpty();
+        assertThat(found("n1", "00:00:09.999")).hasSize(1);
     }
 
     @Test
