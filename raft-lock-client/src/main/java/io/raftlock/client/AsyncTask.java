@@ -64,20 +64,19 @@ final class AsyncTask<T extends @Nullable Object> {
      * and leak the grant.
      */
     private <A> CompletableFuture<T> start(CompletableFuture<A> acquire, Consumer<A> onValue) {
-        CompletableFuture<?> unused =
-                acquire.whenComplete(
-                        (value, failure) ->
-                                traceContext.execute(
-                                        failure == null
-                                                ? () -> onValue.accept(value)
-                                                : () -> result.completeExceptionally(failure)));
-        unused = result.whenComplete((value, thrown) -> acquire.cancel(false));
+        acquire.whenComplete(
+                (value, failure) ->
+                        traceContext.execute(
+                                failure == null
+                                        ? () -> onValue.accept(value)
+                                        : () -> result.completeExceptionally(failure)));
+        result.whenComplete((value, thrown) -> acquire.cancel(false));
         return result;
     }
 
     private void onAcquired(LockGrant grant) {
         if (result.isDone()) {
-            CompletableFuture<Void> unused = grant.releaseAsync();
+            grant.releaseAsync();
         } else {
             run(grant);
         }
@@ -89,9 +88,8 @@ final class AsyncTask<T extends @Nullable Object> {
                     Objects.requireNonNull(
                             body.apply(grant),
                             "the task returned null instead of a CompletionStage");
-            CompletionStage<T> unused =
-                    stage.whenComplete(
-                            (value, thrown) -> releaseAndComplete(grant, value, causeOf(thrown)));
+            stage.whenComplete(
+                    (value, thrown) -> releaseAndComplete(grant, value, causeOf(thrown)));
         } catch (Throwable thrown) {
             // Catch errors too: the lock must be released however the task ends.
             releaseAndComplete(grant, null, thrown);
@@ -100,16 +98,11 @@ final class AsyncTask<T extends @Nullable Object> {
 
     private void releaseAndComplete(
             LockGrant grant, @Nullable T value, @Nullable Throwable thrown) {
-        CompletableFuture<Void> unused =
-                grant.releaseAsync()
-                        .whenComplete(
-                                (released, releaseFailure) ->
-                                        traceContext.execute(
-                                                () ->
-                                                        complete(
-                                                                value,
-                                                                thrown,
-                                                                causeOf(releaseFailure))));
+        grant.releaseAsync()
+                .whenComplete(
+                        (released, releaseFailure) ->
+                                traceContext.execute(
+                                        () -> complete(value, thrown, causeOf(releaseFailure))));
     }
 
     /**

@@ -149,7 +149,7 @@ public final class Connection {
 
     /** Runs the action when either side closes the connection, before unanswered requests fail. */
     public void onClose(Runnable action) {
-        CompletableFuture<Void> unused = closed.thenRun(action);
+        closed.thenRun(action);
     }
 
     public boolean isOpen() {

@@ -89,15 +89,14 @@ public class FrameChannel {
             loop.execute(() -> onConnectFailure.accept(connectFuture.cause()));
             return;
         }
-        ChannelFuture unused =
-                connectFuture.addListener(
-                        attempt -> {
-                            if (!attempt.isSuccess()) {
-                                onConnectFailure.accept(attempt.cause());
-                            } else if (tls == null && !isClosed) {
-                                listener.connected();
-                            }
-                        });
+        connectFuture.addListener(
+                attempt -> {
+                    if (!attempt.isSuccess()) {
+                        onConnectFailure.accept(attempt.cause());
+                    } else if (tls == null && !isClosed) {
+                        listener.connected();
+                    }
+                });
     }
 
     public void send(RequestFrame frame) {
@@ -127,7 +126,7 @@ public class FrameChannel {
         if (isClosed || channel == null) {
             frames.release();
         } else {
-            ChannelFuture unused = channel.writeAndFlush(frames);
+            channel.writeAndFlush(frames);
         }
     }
 
@@ -151,7 +150,7 @@ public class FrameChannel {
         flush();
         isClosed = true;
         if (channel != null) {
-            ChannelFuture unused = channel.close();
+            channel.close();
         }
     }
 

@@ -200,6 +200,23 @@ public sealed interface Response {
             holders = List.copyOf(holders);
             waiters = List.copyOf(waiters);
         }
+
+        /** Whether the token belongs to a listed holder. Internal, not public API. */
+        public boolean isCurrent(long token) {
+            return holders.stream()
+                    .anyMatch(each -> each.token() <= token && token <= each.lastToken());
+        }
+
+        /** Whether the token is taken to be from an earlier hold. Internal, not public API. */
+        public boolean isStale(long token) {
+            // The holders of a shared lock may release it in any order. If all of them are listed,
+            // any other token is therefore stale, even if it is greater than all the listed tokens.
+            boolean isShared = limit > 1 || holderCount > 1;
+            return !isCurrent(token)
+                    && (holders.isEmpty()
+                            || (isShared && holders.size() == holderCount)
+                            || holders.stream().anyMatch(each -> token < each.token()));
+        }
     }
 
     /** The lock is free. */

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.LoggerContext;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.LogLevel;
+import io.raftlock.thread.Daemons;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -64,16 +65,10 @@ final class LogLevelWatch {
         // Poll only a regular file. The configuration may come from a pipe, which can be read only
         // once.
         if (file != null && Files.isRegularFile(file)) {
-            Executors.newSingleThreadScheduledExecutor(LogLevelWatch::newDaemonThread)
+            Executors.newSingleThreadScheduledExecutor(Daemons.factory("log-level"))
                     .scheduleWithFixedDelay(
                             watch::refresh, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
         }
-    }
-
-    private static Thread newDaemonThread(Runnable work) {
-        Thread thread = new Thread(work, "log-level");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Reloads the level. An invalid file changes nothing, and is reported once. */

@@ -12,6 +12,7 @@ import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.tls.CertificateStatus;
 import io.raftlock.server.tls.NodeTls;
+import io.raftlock.thread.Daemons;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -218,8 +219,7 @@ final class ServerCommand implements Callable<Integer> {
      * nothing that the node has acknowledged.
      */
     private static void close(RaftLockServer node) {
-        Thread closeThread = new Thread(node::close, "close");
-        closeThread.setDaemon(true);
+        Thread closeThread = Daemons.newThread("close", node::close);
         closeThread.start();
         try {
             closeThread.join(STOP_TIMEOUT.toMillis());

@@ -10,6 +10,7 @@ import io.raftlock.server.logging.LogQueue;
 import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.thread.Daemons;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -218,8 +219,7 @@ public final class HostedNode {
     }
 
     private static Thread newDaemonThread(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
+        Thread thread = Daemons.newThread(name, task);
         // The engine, and the threads that it starts, load services through this class loader.
         thread.setContextClassLoader(HostedNode.class.getClassLoader());
         return thread;

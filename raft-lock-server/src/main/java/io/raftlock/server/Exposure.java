@@ -11,7 +11,6 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Optional;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -81,9 +80,8 @@ final class Exposure implements AutoCloseable {
         config.exposure()
                 .ifPresent(exposure -> logWarning(exposure, "require \"tls\" (docs/security.md)"));
         if (config.needsProtection()) {
-            Future<?> unused =
-                    scheduler.scheduleWithFixedDelay(
-                            this::checkAuthenticationOnceCaughtUp, 1, 1, TimeUnit.SECONDS);
+            scheduler.scheduleWithFixedDelay(
+                    this::checkAuthenticationOnceCaughtUp, 1, 1, TimeUnit.SECONDS);
         }
     }
 

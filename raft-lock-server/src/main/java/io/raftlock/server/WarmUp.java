@@ -2,6 +2,7 @@ package io.raftlock.server;
 
 import io.raftlock.server.memory.LeaderWarmUp;
 import io.raftlock.server.raft.engine.Engine;
+import io.raftlock.thread.Daemons;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,8 +19,7 @@ final class WarmUp {
     /** Starts the warm-up on a thread of its own, once. The node can serve meanwhile. */
     static void start() {
         if (STARTED.compareAndSet(false, true)) {
-            Thread thread = new Thread(WarmUp::run, "warm-up");
-            thread.setDaemon(true);
+            Thread thread = Daemons.newThread("warm-up", WarmUp::run);
             thread.start();
         }
     }

@@ -1,5 +1,7 @@
 package io.raftlock.cli.run;
 
+import io.raftlock.thread.Daemons;
+
 import java.io.BufferedReader;
 import java.io.FileOutputStream;
 import java.io.FileReader;
@@ -59,8 +61,8 @@ final class Launcher implements JobControl {
                         descriptorPath(parts[3]));
         FileReader events = new FileReader(descriptorPath(parts[2]), StandardCharsets.US_ASCII);
         Thread reader =
-                new Thread(() -> launcher.readEvents(new BufferedReader(events)), "launcher");
-        reader.setDaemon(true);
+                Daemons.newThread(
+                        "launcher", () -> launcher.readEvents(new BufferedReader(events)));
         reader.start();
         return launcher;
     }

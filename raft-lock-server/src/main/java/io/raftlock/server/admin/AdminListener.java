@@ -1,7 +1,7 @@
 package io.raftlock.server.admin;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
@@ -44,7 +44,7 @@ public final class AdminListener implements AutoCloseable {
      */
     public void open(InetSocketAddress address, AdminPages pages, @Nullable TlsPort tls)
             throws IOException {
-        ChannelFuture bindResult =
+        ServerBootstrap bootstrap =
                 Sockets.server()
                         .group(loop)
                         .childHandler(
@@ -53,12 +53,8 @@ public final class AdminListener implements AutoCloseable {
                                     protected void initChannel(Channel channel) {
                                         accept(channel, pages, tls);
                                     }
-                                })
-                        .bind(address)
-                        .awaitUninterruptibly();
-        if (!bindResult.isSuccess()) {
-            throw new IOException("cannot listen on " + address, bindResult.cause());
-        }
+                                });
+        Sockets.bind(bootstrap, address);
     }
 
     void accept(Channel channel, AdminPages pages, @Nullable TlsPort tls) {

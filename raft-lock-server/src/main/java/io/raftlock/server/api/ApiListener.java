@@ -1,7 +1,7 @@
 package io.raftlock.server.api;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -71,15 +71,9 @@ public final class ApiListener implements AutoCloseable {
      */
     public void open(InetSocketAddress address) throws IOException {
         connector.open();
-        ChannelFuture bindResult =
-                Sockets.server()
-                        .group(loops)
-                        .childHandler(new Initializer(this::accept))
-                        .bind(address)
-                        .awaitUninterruptibly();
-        if (!bindResult.isSuccess()) {
-            throw new IOException(bindResult.cause().getMessage(), bindResult.cause());
-        }
+        ServerBootstrap bootstrap =
+                Sockets.server().group(loops).childHandler(new Initializer(this::accept));
+        Sockets.bind(bootstrap, address);
     }
 
     private void accept(Channel channel) {

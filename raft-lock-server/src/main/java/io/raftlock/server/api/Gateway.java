@@ -108,8 +108,7 @@ final class Gateway {
     void reportCallerLeft(HttpCaller caller, SessionKey session, long number) {
         if (!watchers.getOrDefault(session.secret(), Map.of()).containsValue(number)) {
             // Only a hint: without it, the acquire is cancelled after the reconnect grace period.
-            CompletableFuture<Response> unused =
-                    ask(caller, session, new Request.CallerLeft(session.id(), number));
+            ask(caller, session, new Request.CallerLeft(session.id(), number));
         }
     }
 

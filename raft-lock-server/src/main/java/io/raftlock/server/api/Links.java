@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.function.Predicate;
 
 /**
@@ -104,7 +103,7 @@ final class Links {
     private void scheduleLeaderCheck() {
         if (!isLeaderCheckScheduled && !platform.isStopping()) {
             isLeaderCheckScheduled = true;
-            Future<?> unused = platform.schedule(this::checkLeader, LEADER_CHECK_MILLIS);
+            platform.schedule(this::checkLeader, LEADER_CHECK_MILLIS);
         }
     }
 

@@ -6,7 +6,6 @@ import io.raftlock.json.ClusterJson;
 import io.raftlock.json.LockJson;
 import io.raftlock.json.SessionJson;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockParty;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
@@ -83,18 +82,10 @@ final class OperatorEndpoints {
      * from an earlier hold, and otherwise "unknown".
      */
     private static String tokenStatus(long token, Response.LockDetails lock) {
-        List<LockParty> holders = lock.holders();
-        if (holders.stream().anyMatch(each -> each.token() <= token && token <= each.lastToken())) {
+        if (lock.isCurrent(token)) {
             return "current";
         }
-        // A shared lock's newest holder may have released first, so even a token above those of all
-        // remaining holders is stale, provided that the list of holders is complete.
-        boolean isShared = lock.limit() > 1 || lock.holderCount() > 1;
-        return holders.isEmpty()
-                        || (isShared && holders.size() == lock.holderCount())
-                        || holders.stream().anyMatch(each -> token < each.token())
-                ? "stale"
-                : "unknown";
+        return lock.isStale(token) ? "stale" : "unknown";
     }
 
     private CompletableFuture<ObjectNode> lock(Call call) {

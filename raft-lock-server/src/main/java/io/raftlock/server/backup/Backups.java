@@ -6,6 +6,7 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.thread.Daemons;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,13 +49,7 @@ public final class Backups implements AutoCloseable {
     private final long maxIdleNanos;
     private final Map<Long, SpoolFile> openFiles = new LinkedHashMap<>();
     private final ScheduledThreadPoolExecutor executor =
-            new ScheduledThreadPoolExecutor(
-                    1,
-                    task -> {
-                        Thread daemon = new Thread(task, "backup");
-                        daemon.setDaemon(true);
-                        return daemon;
-                    });
+            new ScheduledThreadPoolExecutor(1, Daemons.factory("backup"));
 
     /**
      * Creates the backup service of a node.

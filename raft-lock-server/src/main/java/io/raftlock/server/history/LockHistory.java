@@ -9,6 +9,7 @@ import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.HoldObserver;
 import io.raftlock.server.log.LeaderLog;
+import io.raftlock.thread.Daemons;
 
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +85,7 @@ public final class LockHistory implements AutoCloseable {
     private final Duration retention;
     private final LongSupplier epochMillis;
     private final AtomicLong droppedEntries = new AtomicLong();
-    private final Thread thread = new Thread(this::run, "history");
+    private final Thread thread = Daemons.newThread("history", this::run);
     private final EntryQueue queue =
             new EntryQueue(
                     EntryQueue.CAPACITY_BYTES, () -> LockSupport.unpark(thread), droppedEntries);
@@ -111,7 +112,6 @@ public final class LockHistory implements AutoCloseable {
         this.retention = retention;
         epochMillis = clock;
         storeKeeper = new StoreKeeper(directory, sizeBytes);
-        thread.setDaemon(true);
     }
 
     /** Starts to record. The data directory must be locked, and RocksDB's library loaded. */

@@ -202,10 +202,6 @@ final class Lock {
         return ownerHolds.toList();
     }
 
-    boolean isHeldBy(Claim claim) {
-        return grantOf(claim) != null;
-    }
-
     private boolean isHeldBy(Owner owner) {
         return holds == null
                 ? grant != null && grant.claim().owner().equals(owner)

@@ -2,7 +2,6 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
@@ -521,11 +520,6 @@ public final class LockStateMachine {
     public int waiterCount(LockName name) {
         Lock lock = locks.find(name);
         return lock == null ? 0 : lock.waiterCount();
-    }
-
-    /** Returns the lock's total number of permits, assuming that it is used in the given mode. */
-    public int limitOf(LockName name, LockMode mode) {
-        return locks.limitOf(name, mode);
     }
 
     /** Returns the client that opened the session; an unnamed one for a reservation. */

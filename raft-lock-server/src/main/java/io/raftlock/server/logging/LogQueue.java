@@ -1,5 +1,7 @@
 package io.raftlock.server.logging;
 
+import io.raftlock.thread.Daemons;
+
 import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.CountDownLatch;
@@ -31,7 +33,7 @@ public final class LogQueue {
                     IDLE_SECONDS,
                     TimeUnit.SECONDS,
                     new LinkedBlockingQueue<>(),
-                    LogQueue::newWriterThread);
+                    Daemons.factory("raft-lock-log"));
     private final AtomicLong droppedLines = new AtomicLong();
     private final AtomicLong unreportedDrops = new AtomicLong();
 
@@ -39,12 +41,6 @@ public final class LogQueue {
         this.capacity = capacity;
         this.reportDropped = reportDropped;
         writer.allowCoreThreadTimeOut(true);
-    }
-
-    private static Thread newWriterThread(Runnable task) {
-        Thread thread = new Thread(task, "raft-lock-log");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private static void warnOfDropped(long lines) {

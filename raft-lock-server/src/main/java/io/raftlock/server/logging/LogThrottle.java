@@ -1,12 +1,12 @@
 package io.raftlock.server.logging;
 
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Lets a recurring message be logged at most once per interval. Thread-safe. */
 public final class LogThrottle {
     private final long intervalNanos;
-    private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
+    private boolean hasLogged;
+    private long lastLogNanos;
 
     public LogThrottle(Duration interval) {
         intervalNanos = interval.toNanos();
@@ -14,8 +14,21 @@ public final class LogThrottle {
 
     /** Returns whether the caller may log now, and if so starts the next interval. */
     public boolean tryAcquire() {
-        long due = dueNanos.get();
-        long now = System.nanoTime();
-        return now - due >= 0 && dueNanos.compareAndSet(due, now + intervalNanos);
+        return tryAcquire(System.nanoTime());
+    }
+
+    /** Like {@link #tryAcquire()}, for a caller that has its own clock. */
+    public synchronized boolean tryAcquire(long nowNanos) {
+        if (!isDue(nowNanos)) {
+            return false;
+        }
+        hasLogged = true;
+        lastLogNanos = nowNanos;
+        return true;
+    }
+
+    /** Returns whether the caller could log now, without starting the next interval. */
+    public synchronized boolean isDue(long nowNanos) {
+        return !hasLogged || nowNanos - lastLogNanos >= intervalNanos;
     }
 }

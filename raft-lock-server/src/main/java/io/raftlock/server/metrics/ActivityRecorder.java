@@ -1,5 +1,7 @@
 package io.raftlock.server.metrics;
 
+import io.raftlock.thread.Daemons;
+
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.concurrent.Executors;
@@ -14,12 +16,7 @@ import java.util.function.Supplier;
  */
 public final class ActivityRecorder implements AutoCloseable {
     private final ScheduledExecutorService scheduler =
-            Executors.newSingleThreadScheduledExecutor(
-                    task -> {
-                        Thread sampler = new Thread(task, "activity");
-                        sampler.setDaemon(true);
-                        return sampler;
-                    });
+            Executors.newSingleThreadScheduledExecutor(Daemons.factory("activity"));
     private final String version;
     private final History history;
     private final ScheduledFuture<?> samplingTask;

@@ -1,7 +1,7 @@
 package io.raftlock.server.net;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -9,6 +9,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.raftlock.protocol.FramePipeline;
+import io.raftlock.server.logging.LogThrottle;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
 import io.raftlock.server.wire.Backpressure;
@@ -54,7 +55,6 @@ public final class ClientListener implements AutoCloseable {
             new WriteBufferWaterMark(128 << 10, 256 << 10);
     private static final int BACKLOG = 4_096;
     private static final long STOP_TIMEOUT_MILLIS = 1_000;
-    private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final int maxConnections;
     private final @Nullable TlsPort tls;
@@ -62,8 +62,7 @@ public final class ClientListener implements AutoCloseable {
     private final AtomicInteger pendingRefusals = new AtomicInteger();
     private final AtomicLong acceptedCount = new AtomicLong();
     private final AtomicLong busyRefusalCount = new AtomicLong();
-    private final AtomicLong lastWarningNanos =
-            new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
+    private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(1));
     private final EventLoopGroup loops;
     private volatile @Nullable FrontEnd frontEnd;
     private @Nullable Channel serverChannel;
@@ -90,7 +89,7 @@ public final class ClientListener implements AutoCloseable {
      * @throws IOException if the address cannot be bound, for example because it is in use
      */
     public void bind(InetSocketAddress address) throws IOException {
-        ChannelFuture bindFuture =
+        ServerBootstrap bootstrap =
                 Sockets.server()
                         .group(loops)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
@@ -102,13 +101,8 @@ public final class ClientListener implements AutoCloseable {
                                     protected void initChannel(Channel channel) {
                                         accept(channel, System.nanoTime());
                                     }
-                                })
-                        .bind(address)
-                        .awaitUninterruptibly();
-        if (!bindFuture.isSuccess()) {
-            throw new IOException("cannot listen on " + address, bindFuture.cause());
-        }
-        serverChannel = bindFuture.channel();
+                                });
+        serverChannel = Sockets.bind(bootstrap, address);
     }
 
     /** Starts to accept connections. */
@@ -229,9 +223,7 @@ public final class ClientListener implements AutoCloseable {
     }
 
     private void warnOfLimit(Channel channel, long nowNanos) {
-        long last = lastWarningNanos.get();
-        if (nowNanos - last >= WARNING_INTERVAL_NANOS
-                && lastWarningNanos.compareAndSet(last, nowNanos)) {
+        if (warnings.tryAcquire(nowNanos)) {
             LOG.warn(
                     "closed a new connection from {}, as limits.connections is {} and that many"
                             + " are open: raise it, or have each application use one client for"

@@ -95,8 +95,7 @@ final class Inspections {
                                             view -> view.history(request),
                                             CompletableFuture::completedFuture)
                                     : CompletableFuture.completedFuture(answers.notLeader());
-                    CompletableFuture<Void> unused =
-                            response.thenAccept(result -> connection.send(frame.callId(), result));
+                    response.thenAccept(result -> connection.send(frame.callId(), result));
                 };
         if (log.isLeading()) {
             log.confirmLeadership(serve);

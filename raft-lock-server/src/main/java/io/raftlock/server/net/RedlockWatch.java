@@ -6,12 +6,13 @@ import io.raftlock.protocol.OneLine;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.logging.LogThrottle;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
@@ -25,7 +26,6 @@ final class RedlockWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RedlockWatch.class);
     private static final int SLOTS = 256;
     private static final long MATCH_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
      * The length of the shortest value that is tracked. Redlock's values are long and random,
@@ -38,7 +38,7 @@ final class RedlockWatch {
     private final ReplicatedLog log;
     private final AtomicReferenceArray<AcquireAttempt> recentAttempts =
             new AtomicReferenceArray<>(SLOTS);
-    private final AtomicReference<AcquireAttempt> lastReportedAttempt = new AtomicReference<>();
+    private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(1));
 
     RedlockWatch(ReplicatedLog log) {
         this.log = log;
@@ -60,18 +60,15 @@ final class RedlockWatch {
     private void warnIfDuplicate(LockName name, AcquireAttempt current) {
         AcquireAttempt earlier =
                 recentAttempts.getAndSet(Math.floorMod(current.hash(), SLOTS), current);
-        AcquireAttempt lastReported = lastReportedAttempt.get();
         if (earlier == null
                 || earlier.hash() != current.hash()
                 || earlier.session().equals(current.session())
                 || current.atNanos() - earlier.atNanos() > MATCH_WINDOW_NANOS
-                || (lastReported != null
-                        && current.atNanos() - lastReported.atNanos() < WARNING_INTERVAL_NANOS)) {
+                || !warnings.isDue(current.atNanos())) {
             return;
         }
         String host = hostOf(current);
-        if (host.equals(hostOf(earlier))
-                && lastReportedAttempt.compareAndSet(lastReported, current)) {
+        if (host.equals(hostOf(earlier)) && warnings.tryAcquire(current.atNanos())) {
             LOG.warn(
                     "Redis port: {} sent the key \"{}\" with one value through several nodes. If that is Redlock, it will never get the lock, because the nodes are one store: give it a single client that uses the nodes as Sentinels (see docs/redis.md)",
                     OneLine.of(host),

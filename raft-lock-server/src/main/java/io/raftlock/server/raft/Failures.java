@@ -1,5 +1,7 @@
 package io.raftlock.server.raft;
 
+import io.raftlock.thread.Daemons;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -43,14 +45,13 @@ public final class Failures {
     public void reportAfterHandover(String message, Throwable cause) {
         note(message, cause);
         Thread thread =
-                new Thread(
+                Daemons.newThread(
+                        "raft-fatal",
                         () -> {
                             // Sleep until the deadline.
                             Polling.until(() -> false, Polling.deadlineIn(HANDOVER_TIME));
                             report(message, cause);
-                        },
-                        "raft-fatal");
-        thread.setDaemon(true);
+                        });
         thread.start();
     }
 

@@ -4,7 +4,6 @@ import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -48,7 +47,7 @@ record CountedCall(Upstreams upstreams, long arrivalNanos, BooleanSupplier hasCa
         // A command that the network has delayed can arrive together with the end of its
         // connection, which the event loop reports before it runs this task.
         CompletableFuture<Void> inputRead = new CompletableFuture<>();
-        Future<?> unused = upstreams.schedule(() -> inputRead.complete(null), 0);
+        upstreams.schedule(() -> inputRead.complete(null), 0);
         return inputRead.thenCompose(
                 read -> {
                     if (!isCallerWaiting()) {

@@ -119,8 +119,7 @@ final class LeaderSession {
     }
 
     private void handleWhenAnswered(Link source, CompletableFuture<Response> answer) {
-        CompletableFuture<Void> unused =
-                answer.thenAccept(response -> onResponse(source, response));
+        answer.thenAccept(response -> onResponse(source, response));
     }
 
     private void onResponse(Link source, Response answer) {
@@ -204,8 +203,7 @@ final class LeaderSession {
         id = null;
         secret = newSecret();
         if (link != null && oldId != null && isAttached) {
-            CompletableFuture<Response> unused =
-                    link.ask(new Request.CloseSession(oldId, oldSecret));
+            link.ask(new Request.CloseSession(oldId, oldSecret));
         }
         if (link != null) {
             link.close();

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -128,7 +127,7 @@ final class LockChannels {
     private void scheduleTick() {
         isTicking = !dueNanos.isEmpty() && !platform.isStopping();
         if (isTicking) {
-            Future<?> unused = platform.schedule(this::remind, TICK_MILLIS);
+            platform.schedule(this::remind, TICK_MILLIS);
         }
     }
 

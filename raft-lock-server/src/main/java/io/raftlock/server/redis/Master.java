@@ -11,7 +11,6 @@ import io.raftlock.server.log.Leadership;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -70,10 +69,9 @@ final class Master {
         Link link = platform.toLeader(leadership, SENTINEL_CALLER);
         queryLink = link;
         if (link != null) {
-            CompletableFuture<Void> unused =
-                    link.welcome()
-                            .thenCompose(welcome -> link.ask(new Request.DescribeRedisPort()))
-                            .thenAccept(response -> onResponse(link, response));
+            link.welcome()
+                    .thenCompose(welcome -> link.ask(new Request.DescribeRedisPort()))
+                    .thenAccept(response -> onResponse(link, response));
         }
     }
 
@@ -108,7 +106,7 @@ final class Master {
         } else if (platform.nanoTime() - sinceNanos > TIMEOUT_NANOS) {
             result.completeExceptionally(new HangUp());
         } else {
-            Future<?> unused = platform.schedule(() -> await(result, sinceNanos), POLL_MILLIS / 5);
+            platform.schedule(() -> await(result, sinceNanos), POLL_MILLIS / 5);
         }
     }
 }

@@ -11,7 +11,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -103,7 +102,7 @@ final class OpenConnections {
     private void scheduleTick() {
         isTicking = !openedAtNanos.isEmpty() && !platform.isStopping();
         if (isTicking) {
-            Future<?> unused = platform.schedule(this::tick, Master.POLL_MILLIS);
+            platform.schedule(this::tick, Master.POLL_MILLIS);
         }
     }
 

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -60,18 +59,16 @@ final class OtherSentinels {
         if (unanswered.isEmpty() || connector.nanoTime() - sinceNanos > waitNanos) {
             result.complete(List.copyOf(redisAddresses.values()));
         } else {
-            Future<?> unused =
-                    connector.schedule(() -> await(result, sinceNanos), Master.POLL_MILLIS / 5);
+            connector.schedule(() -> await(result, sinceNanos), Master.POLL_MILLIS / 5);
         }
     }
 
     private void ask(String address) {
         if (unanswered.add(address)) {
             Link link = linkTo(address);
-            CompletableFuture<Void> unused =
-                    link.welcome()
-                            .thenCompose(welcome -> link.ask(new Request.DescribeRedisPort()))
-                            .thenAccept(response -> onResponse(address, response));
+            link.welcome()
+                    .thenCompose(welcome -> link.ask(new Request.DescribeRedisPort()))
+                    .thenAccept(response -> onResponse(address, response));
         }
     }
 

@@ -26,7 +26,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -121,7 +120,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         this.commands = commands;
         this.backlog = backlog;
         this.metrics = metrics;
-        ChannelFuture unused = channel.closeFuture().addListener(closed -> inputEnded());
+        channel.closeFuture().addListener(closed -> inputEnded());
     }
 
     @Override
@@ -204,7 +203,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private void push(Reply message) {
         ByteBuf out = channel.alloc().ioBuffer();
         message.write(out, commands.version());
-        ChannelFuture unused = channel.writeAndFlush(out);
+        channel.writeAndFlush(out);
     }
 
     @Override
@@ -223,7 +222,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         end(null);
         // Close as soon as the replies are written. With a LingeringClose, a short-lived connection
         // would go on counting against the connection limit.
-        CompletableFuture<Void> unused = allRepliesWritten.thenRun(() -> Sockets.close(channel));
+        allRepliesWritten.thenRun(() -> Sockets.close(channel));
     }
 
     private void end(@Nullable Reply finalReply) {
@@ -280,8 +279,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             }
             if (next.task == null && System.nanoTime() - sliceEndNanos > 0) {
                 hasYielded = true;
-                Future<?> unused =
-                        channel.eventLoop().schedule(this::resume, 0, TimeUnit.NANOSECONDS);
+                channel.eventLoop().schedule(this::resume, 0, TimeUnit.NANOSECONDS);
                 return;
             }
             Task task = next.task == null ? parse(next) : next.task;
@@ -348,15 +346,13 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private void start(Slot slot, Task task) {
         isExclusiveTaskRunning = task.isExclusive();
         keysInUse.addAll(task.keys());
-        CompletableFuture<Reply> unused =
-                CompletableFuture.completedFuture(task)
-                        .thenCompose(
-                                started ->
-                                        slot.earlierRefusal != null && task.needsLeader()
-                                                ? CompletableFuture.failedFuture(
-                                                        slot.earlierRefusal)
-                                                : started.work().get())
-                        .whenComplete((reply, failure) -> onCompleted(slot, task, reply, failure));
+        CompletableFuture.completedFuture(task)
+                .thenCompose(
+                        started ->
+                                slot.earlierRefusal != null && task.needsLeader()
+                                        ? CompletableFuture.failedFuture(slot.earlierRefusal)
+                                        : started.work().get())
+                .whenComplete((reply, failure) -> onCompleted(slot, task, reply, failure));
     }
 
     private void onCompleted(
@@ -416,7 +412,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         ChannelFuture written = channel.writeAndFlush(out);
         if (isLast) {
             discardRemaining();
-            ChannelFuture unused = written.addListener(done -> beginLingeringClose());
+            written.addListener(done -> beginLingeringClose());
         } else {
             if (!channel.config().isAutoRead()
                     && channel.isWritable()

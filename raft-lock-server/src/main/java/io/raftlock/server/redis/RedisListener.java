@@ -1,9 +1,9 @@
 package io.raftlock.server.redis;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -118,26 +118,20 @@ public final class RedisListener implements AutoCloseable {
      */
     public void open(InetSocketAddress address) throws IOException {
         connector.open();
-        ChannelFuture bindFuture =
+        ServerBootstrap bootstrap =
                 Sockets.server()
                         .group(loops)
                         .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                        .childHandler(new Initializer(this::accept))
-                        .bind(address)
-                        .awaitUninterruptibly();
-        if (!bindFuture.isSuccess()) {
-            throw new IOException(bindFuture.cause().getMessage(), bindFuture.cause());
-        }
+                        .childHandler(new Initializer(this::accept));
+        Sockets.bind(bootstrap, address);
     }
 
     private void accept(Channel channel) {
         if (!connectionLimit.admit(channel, System.nanoTime())) {
             if (tls == null) {
-                ChannelFuture unused =
-                        channel.writeAndFlush(
-                                Unpooled.copiedBuffer(
-                                        MAX_CLIENTS_ERROR, StandardCharsets.US_ASCII));
+                channel.writeAndFlush(
+                        Unpooled.copiedBuffer(MAX_CLIENTS_ERROR, StandardCharsets.US_ASCII));
             }
             RedisConnection.CLOSE_LOG.close(channel, "all connections are in use");
             return;
@@ -152,8 +146,7 @@ public final class RedisListener implements AutoCloseable {
                         shared.metrics(),
                         openConnections::earliestArrivalNanos);
         openConnections.add(connection);
-        ChannelFuture unused =
-                channel.closeFuture().addListener(closed -> openConnections.remove(connection));
+        channel.closeFuture().addListener(closed -> openConnections.remove(connection));
         // The first handler starts the TLS handshake, if this port uses TLS.
         channel.pipeline()
                 .addLast(

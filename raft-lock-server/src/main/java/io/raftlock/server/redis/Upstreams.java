@@ -52,7 +52,7 @@ final class Upstreams {
         byCaller.put(caller, newUpstream);
         if (!isTicking) {
             isTicking = true;
-            Future<?> unused = schedule(this::tick, TICK_MILLIS);
+            schedule(this::tick, TICK_MILLIS);
         }
         return newUpstream;
     }
@@ -84,7 +84,7 @@ final class Upstreams {
         } finally {
             isTicking = !byCaller.isEmpty() && !platform.isStopping();
             if (isTicking) {
-                Future<?> unused = schedule(this::tick, TICK_MILLIS);
+                schedule(this::tick, TICK_MILLIS);
             }
         }
     }
@@ -99,7 +99,7 @@ final class Upstreams {
         if (byCaller.values().stream().allMatch(Upstream::isIdle)) {
             drained.complete(null);
         } else if (!drained.isDone()) {
-            Future<?> unused = schedule(() -> drain(drained), TICK_MILLIS);
+            schedule(() -> drain(drained), TICK_MILLIS);
         }
     }
 
@@ -135,7 +135,7 @@ final class Upstreams {
         } else if (platform.nanoTime() - sinceNanos > Upstream.TIMEOUT_NANOS) {
             result.completeExceptionally(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
         } else {
-            Future<?> unused = schedule(() -> awaitLeader(result, sinceNanos), TICK_MILLIS);
+            schedule(() -> awaitLeader(result, sinceNanos), TICK_MILLIS);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftlock.server.session;
 
+import io.raftlock.thread.Daemons;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.BlockingQueue;
@@ -39,8 +41,7 @@ public final class TickLoop implements Executor, AutoCloseable {
      *     its next call in nanoseconds; called sooner if tasks are posted
      */
     public void start(LongUnaryOperator turn) {
-        Thread newThread = new Thread(() -> run(turn), "tick");
-        newThread.setDaemon(true);
+        Thread newThread = Daemons.newThread("tick", () -> run(turn));
         thread = newThread;
         newThread.start();
     }

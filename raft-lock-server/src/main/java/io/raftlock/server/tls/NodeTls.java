@@ -26,7 +26,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -86,15 +85,6 @@ public final class NodeTls implements AutoCloseable {
     /**
      * Loads the certificate, key and CA files.
      *
-     * @throws ConfigException if one cannot be used
-     */
-    public NodeTls(Tls settings) {
-        this(settings, true, List.of());
-    }
-
-    /**
-     * Loads the certificate, key and CA files.
-     *
      * @param requiresExtendedKeyUsage whether certificates of nodes must have an extended key usage
      * @param hosts the hosts by which others connect to this node
      * @throws ConfigException if a file cannot be used
@@ -118,9 +108,8 @@ public final class NodeTls implements AutoCloseable {
         this.hosts.stream()
                 .filter(host -> !PeerCertificate.isFor(certificate, host))
                 .forEach(host -> LOG.warn("{}", hostMismatch(settings, certificate, host)));
-        ScheduledFuture<?> unused =
-                reloader.scheduleWithFixedDelay(
-                        this::reloadAndCheckExpiry, 0, RELOAD_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        reloader.scheduleWithFixedDelay(
+                this::reloadAndCheckExpiry, 0, RELOAD_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Reloads changed files, and warns about expiring certificates. */

@@ -111,15 +111,14 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
         }
 
         void resolve(EventExecutor loop, Promise<InetAddress> promise) {
-            CompletableFuture<Void> unused =
-                    startLookup()
-                            .thenRun(
-                                    () -> {
-                                        // A stopping loop no longer needs the address.
-                                        if (!loop.isShuttingDown()) {
-                                            complete(promise);
-                                        }
-                                    });
+            startLookup()
+                    .thenRun(
+                            () -> {
+                                // A stopping loop no longer needs the address.
+                                if (!loop.isShuttingDown()) {
+                                    complete(promise);
+                                }
+                            });
             if (hasAddresses() && !promise.isDone()) {
                 Future<?> fallback =
                         loop.schedule(

@@ -108,16 +108,15 @@ public final class SocketWriter {
         int length = bytes.readableBytes();
         queuedBuffers++;
         queuedBytes += length;
-        ChannelFuture unused =
-                writeOnLoop(bytes)
-                        .addListener(
-                                done -> {
-                                    writeCompleted(length);
-                                    whenDone.run();
-                                    if (!done.isSuccess()) {
-                                        Sockets.close(channel);
-                                    }
-                                });
+        writeOnLoop(bytes)
+                .addListener(
+                        done -> {
+                            writeCompleted(length);
+                            whenDone.run();
+                            if (!done.isSuccess()) {
+                                Sockets.close(channel);
+                            }
+                        });
     }
 
     /**

@@ -14,6 +14,7 @@ import io.netty.util.concurrent.Future;
 import jdk.net.ExtendedSocketOptions;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketOption;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
@@ -59,7 +60,7 @@ public final class Sockets {
 
     /** Closes the channel without waiting; its handlers learn when it is closed. */
     public static void close(Channel channel) {
-        ChannelFuture unused = channel.close();
+        channel.close();
     }
 
     /** Initiates shutdown of the event loops, without waiting for it to complete. */
@@ -89,5 +90,19 @@ public final class Sockets {
                         .childOption(ChannelOption.SO_KEEPALIVE, true);
         KEEPALIVE.forEach(bootstrap::childOption);
         return bootstrap;
+    }
+
+    /**
+     * Binds a port, and returns its channel.
+     *
+     * @throws IOException with the operating system's reason, if the address cannot be bound
+     */
+    public static Channel bind(ServerBootstrap bootstrap, InetSocketAddress address)
+            throws IOException {
+        ChannelFuture result = bootstrap.bind(address).awaitUninterruptibly();
+        if (!result.isSuccess()) {
+            throw new IOException(result.cause().getMessage(), result.cause());
+        }
+        return result.channel();
     }
 }

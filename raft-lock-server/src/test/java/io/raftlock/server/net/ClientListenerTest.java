@@ -1,6 +1,7 @@
 package io.raftlock.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -16,6 +17,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -78,5 +84,18 @@ class ClientListenerTest {
                 .filteredOn(EmbeddedChannel::isOpen)
                 .hasSize(1 + ClientListener.MAX_PENDING_REFUSALS);
         assertThat(listener.openConnections()).isEqualTo(1);
+    }
+
+    @Test
+    void aFailedBindGivesTheReasonOfTheOperatingSystem() throws IOException {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Throwable failure =
+                    catchThrowable(
+                            () -> listener.bind((InetSocketAddress) other.getLocalSocketAddress()));
+
+            assertThat(failure)
+                    .hasCauseInstanceOf(BindException.class)
+                    .hasMessage(failure.getCause().getMessage());
+        }
     }
 }

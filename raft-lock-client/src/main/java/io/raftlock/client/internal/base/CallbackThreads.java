@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -140,14 +139,13 @@ public final class CallbackThreads implements Executor {
     private void scheduleCheck(AtomicBoolean isScheduled, long delayMillis) {
         if (!queue.isEmpty() && isScheduled.compareAndSet(false, true)) {
             try {
-                Future<?> unused =
-                        timer.schedule(
-                                () -> {
-                                    isScheduled.set(false);
-                                    checkRunners();
-                                },
-                                delayMillis,
-                                TimeUnit.MILLISECONDS);
+                timer.schedule(
+                        () -> {
+                            isScheduled.set(false);
+                            checkRunners();
+                        },
+                        delayMillis,
+                        TimeUnit.MILLISECONDS);
             } catch (Error noThread) {
                 // The next callback tries again.
                 isScheduled.set(false);

@@ -85,20 +85,11 @@ public final class Descriptions {
     }
 
     /** Returns the token's status, judged by all listed holders of the lock. */
-    public static TokenStatus statusAmong(FencingToken token, LockDetails lock) {
-        List<FencingToken> heldTokens =
-                lock.holders().stream().flatMap(holder -> holder.token().stream()).toList();
-        if (heldTokens.contains(token)) {
+    public static TokenStatus statusAmong(FencingToken token, Response.LockDetails lock) {
+        if (lock.isCurrent(token.value())) {
             return TokenStatus.CURRENT;
         }
-        // The holders of a shared lock may release it in any order. If all of them are listed, any
-        // other token is therefore stale, even if it is greater than all the listed tokens.
-        boolean isShared = lock.permits() > 1 || lock.holderCount() > 1;
-        boolean isStale =
-                heldTokens.isEmpty()
-                        || (isShared && heldTokens.size() == lock.holderCount())
-                        || heldTokens.stream().anyMatch(each -> token.compareTo(each) < 0);
-        return isStale ? TokenStatus.STALE : TokenStatus.UNKNOWN;
+        return lock.isStale(token.value()) ? TokenStatus.STALE : TokenStatus.UNKNOWN;
     }
 
     public static LossReason lossReason(EndReason reason) {

@@ -210,8 +210,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     /** Makes a graceful close wait for the given work. Any thread. */
     public void delayCloseUntil(CompletionStage<?> work) {
         unfinishedWork.incrementAndGet();
-        CompletionStage<?> unused =
-                work.whenComplete((result, failure) -> unfinishedWork.decrementAndGet());
+        work.whenComplete((result, failure) -> unfinishedWork.decrementAndGet());
     }
 
     /** Refuses new acquires and fails the waiting ones, except as {@link Stage#DRAINING} allows. */

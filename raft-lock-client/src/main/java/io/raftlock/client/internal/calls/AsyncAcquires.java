@@ -65,7 +65,7 @@ public final class AsyncAcquires {
     }
 
     private static void releaseUnwanted(LockGrant grant) {
-        CompletableFuture<Void> unused = grant.releaseAsync();
+        grant.releaseAsync();
     }
 
     /**
@@ -98,12 +98,11 @@ public final class AsyncAcquires {
                         call, Math.max(0, timeout.deadlineNanos() - loop.nanoTime()));
             }
             // Also runs when the user completes the future, by cancel() or otherwise.
-            CompletableFuture<T> unused =
-                    future.whenComplete(
-                            (result, failure) -> {
-                                submitter.giveUp(call, ClientMetrics.Outcome.CANCELLED);
-                                span.end(ClientMetrics.Outcome.CANCELLED);
-                            });
+            future.whenComplete(
+                    (result, failure) -> {
+                        submitter.giveUp(call, ClientMetrics.Outcome.CANCELLED);
+                        span.end(ClientMetrics.Outcome.CANCELLED);
+                    });
             submitter.submit(call);
         }
 

@@ -142,16 +142,15 @@ public final class HeldGrant implements LockGrant {
         if (earlierRelease != null) {
             return earlierRelease.copy();
         }
-        CompletableFuture<Void> unused =
-                calls.releaseAsync(hold)
-                        .whenComplete(
-                                (done, failure) -> {
-                                    if (failure == null) {
-                                        result.complete(null);
-                                    } else {
-                                        result.completeExceptionally(failure);
-                                    }
-                                });
+        calls.releaseAsync(hold)
+                .whenComplete(
+                        (done, failure) -> {
+                            if (failure == null) {
+                                result.complete(null);
+                            } else {
+                                result.completeExceptionally(failure);
+                            }
+                        });
         return result.copy();
     }
 

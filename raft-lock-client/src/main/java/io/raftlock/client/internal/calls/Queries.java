@@ -43,7 +43,7 @@ public final class Queries {
         }
         // The token is greater than the oldest holder's, so it may belong to a later holder.
         try {
-            return details(name)
+            return inspect(name, new Request.DescribeLock(name), Response.LockDetails.class)
                     .map(lock -> Descriptions.statusAmong(token, lock))
                     .orElse(TokenStatus.STALE);
         } catch (LockRefusedException refused) {

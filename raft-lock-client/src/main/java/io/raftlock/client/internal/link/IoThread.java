@@ -3,7 +3,6 @@ package io.raftlock.client.internal.link;
 import io.netty.channel.EventLoop;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.FastThreadLocalThread;
-import io.netty.util.concurrent.Future;
 import io.raftlock.client.internal.base.ClientThreads;
 
 import org.jspecify.annotations.Nullable;
@@ -98,9 +97,8 @@ final class IoThread {
             isSleepLimited = false;
         }
         if (!isSleepLimited) {
-            Future<?> unused =
-                    loop.scheduleWithFixedDelay(
-                            () -> {}, MAX_SLEEP_SECONDS, MAX_SLEEP_SECONDS, TimeUnit.SECONDS);
+            loop.scheduleWithFixedDelay(
+                    () -> {}, MAX_SLEEP_SECONDS, MAX_SLEEP_SECONDS, TimeUnit.SECONDS);
             isSleepLimited = true;
         }
         return loop;
@@ -108,6 +106,6 @@ final class IoThread {
 
     synchronized void stop() {
         thread = null;
-        Future<?> unused = loop.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS);
+        loop.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -86,9 +86,8 @@ public final class Elections {
     /** Waits until all candidates have resigned, the time is up, or the thread is interrupted. */
     public void awaitEnd(long nanos) {
         CallPromise<Boolean> termination = CallPromise.forThisThread(loop);
-        CompletableFuture<?> unused =
-                CompletableFuture.allOf(terminations().toArray(CompletableFuture[]::new))
-                        .thenRun(() -> termination.complete(true));
+        CompletableFuture.allOf(terminations().toArray(CompletableFuture[]::new))
+                .thenRun(() -> termination.complete(true));
         termination.awaitInterruptibly(loop, loop.nanoTime() + nanos);
     }
 

@@ -25,7 +25,7 @@ final class JvmExit {
      */
     static boolean await(CompletableFuture<?> future, Loop loop) {
         CallPromise<Boolean> done = CallPromise.forThisThread(loop);
-        CompletableFuture<?> unused = future.whenComplete((any, thrown) -> done.complete(true));
+        future.whenComplete((any, thrown) -> done.complete(true));
         while (!done.isSettled() && !isShuttingDown()) {
             done.await(loop, loop.nanoTime() + POLL_INTERVAL_NANOS);
         }

@@ -259,10 +259,6 @@ public final class AcquireCall extends NumberedRequest {
         return promise;
     }
 
-    Stage stage() {
-        return stage;
-    }
-
     /**
      * Moves to the given stage, and samples the round trip time if this is the first response to a
      * request that was sent once.

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.storage.Disks;
+import io.raftlock.thread.Daemons;
 
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
@@ -185,10 +186,6 @@ public final class Engine {
 
     private static ThreadFactory daemonThreadFactory(String name) {
         AtomicInteger count = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
+        return task -> Daemons.newThread(name + "-" + count.incrementAndGet(), task);
     }
 }

@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.util.Utils;
 
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 
@@ -89,10 +88,9 @@ public final class EngineElections implements ElectionControl {
                         .setTerm(term)
                         .build();
         int timeoutMillis = node.getOptions().getElectionTimeoutMs();
-        Future<?> unused =
-                ((NodeImpl) node)
-                        .getRpcService()
-                        .timeoutNow(follower.getEndpoint(), request, timeoutMillis, null);
+        ((NodeImpl) node)
+                .getRpcService()
+                .timeoutNow(follower.getEndpoint(), request, timeoutMillis, null);
     }
 
     private boolean hasEndlessTimeout() {

@@ -4,6 +4,8 @@ import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
 
+import io.raftlock.thread.Daemons;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,14 +28,7 @@ final class RestingTimer implements Timer {
     private final ScheduledThreadPoolExecutor executor;
 
     RestingTimer(String name) {
-        executor =
-                new ScheduledThreadPoolExecutor(
-                        1,
-                        task -> {
-                            Thread daemon = new Thread(task, name);
-                            daemon.setDaemon(true);
-                            return daemon;
-                        });
+        executor = new ScheduledThreadPoolExecutor(1, Daemons.factory(name));
         executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
         executor.setRemoveOnCancelPolicy(true);

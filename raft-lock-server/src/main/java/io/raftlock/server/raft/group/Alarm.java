@@ -1,5 +1,7 @@
 package io.raftlock.server.raft.group;
 
+import io.raftlock.thread.Daemons;
+
 import java.util.concurrent.locks.LockSupport;
 
 /** A reusable one-shot timer that runs a task on a dedicated thread. */
@@ -13,8 +15,7 @@ final class Alarm {
 
     Alarm(Runnable task, String threadName) {
         this.task = task;
-        thread = new Thread(this::run, threadName);
-        thread.setDaemon(true);
+        thread = Daemons.newThread(threadName, this::run);
     }
 
     void start() {

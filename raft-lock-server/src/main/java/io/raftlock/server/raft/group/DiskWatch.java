@@ -2,6 +2,7 @@ package io.raftlock.server.raft.group;
 
 import io.raftlock.server.raft.storage.DiskSpace;
 import io.raftlock.server.raft.storage.Disks;
+import io.raftlock.thread.Daemons;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ final class DiskWatch implements AutoCloseable {
     private final long lowBytes;
 
     private final CountDownLatch closeSignal = new CountDownLatch(1);
-    private final Thread thread = new Thread(this::run, "raft-disk");
+    private final Thread thread = Daemons.newThread("raft-disk", this::run);
 
     private volatile DiskSpace lastReading = DiskSpace.UNKNOWN;
 
@@ -53,7 +54,6 @@ final class DiskWatch implements AutoCloseable {
         this.directory = directory;
         this.space = space;
         this.lowBytes = lowBytes;
-        thread.setDaemon(true);
     }
 
     void start() {

@@ -17,6 +17,7 @@ import io.raftlock.server.metrics.GroupMetrics;
 import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.GroupSettings;
+import io.raftlock.thread.Daemons;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -246,8 +247,8 @@ final class GroupLeadership {
             return;
         }
         Thread thread =
-                new Thread(() -> onDone.accept(transferOnRequest(memberId)), "raft-transfer");
-        thread.setDaemon(true);
+                Daemons.newThread(
+                        "raft-transfer", () -> onDone.accept(transferOnRequest(memberId)));
         try {
             thread.start();
         } catch (OutOfMemoryError noThread) {

@@ -27,7 +27,6 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -94,9 +93,8 @@ final class GroupProgress implements AutoCloseable {
                         failures.report("the progress watch failed", failure);
                     }
                 };
-        Future<?> unused =
-                executor.scheduleWithFixedDelay(
-                        check, 0, ProgressWatch.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        executor.scheduleWithFixedDelay(
+                check, 0, ProgressWatch.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     long term() {

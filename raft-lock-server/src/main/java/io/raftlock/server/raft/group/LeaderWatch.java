@@ -12,7 +12,6 @@ import io.raftlock.server.raft.transport.TransportSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -48,8 +47,7 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     @Override
     public void schedule(Runnable task, long delayMillis) {
         try {
-            Future<?> unused =
-                    executor.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
+            executor.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException stopped) {
             LOG.debug("No early election, as this node is stopping");
         }

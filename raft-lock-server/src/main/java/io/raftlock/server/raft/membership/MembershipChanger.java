@@ -19,6 +19,7 @@ import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;
+import io.raftlock.thread.Daemons;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -115,14 +116,7 @@ public final class MembershipChanger implements AutoCloseable {
         this.group = group;
         newcomers = new Newcomers(settings, registry);
         addressGuard = new ClientAddressGuard(settings.nodeId());
-        thread =
-                new ScheduledThreadPoolExecutor(
-                        1,
-                        task -> {
-                            Thread daemon = new Thread(task, "raft-members");
-                            daemon.setDaemon(true);
-                            return daemon;
-                        });
+        thread = new ScheduledThreadPoolExecutor(1, Daemons.factory("raft-members"));
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 

@@ -10,7 +10,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.Future;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -132,7 +131,7 @@ public final class CrashDetector implements AutoCloseable {
 
     @Override
     public void close() {
-        Future<?> unused = Sockets.stop(loop.parent());
+        Sockets.stop(loop.parent());
     }
 
     private void schedule(long millis, Runnable step) {
@@ -140,7 +139,7 @@ public final class CrashDetector implements AutoCloseable {
             if (millis == 0) {
                 loop.execute(step);
             } else {
-                Future<?> unused = loop.schedule(step, millis, TimeUnit.MILLISECONDS);
+                loop.schedule(step, millis, TimeUnit.MILLISECONDS);
             }
         } catch (RejectedExecutionException stopped) {
             // This node is stopping, and needs no leader any more.

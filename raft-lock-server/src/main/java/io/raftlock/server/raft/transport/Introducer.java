@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.util.concurrent.Future;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -73,7 +72,7 @@ public final class Introducer implements AutoCloseable {
 
     @Override
     public void close() {
-        Future<?> unused = Sockets.stop(loops);
+        Sockets.stop(loops);
     }
 
     /**

@@ -150,9 +150,9 @@ final class NettyRpcClient implements RpcClient {
         isClosed = true;
         reconnectTask.cancel(false);
         peers.values().forEach(PeerLinks::close);
-        Future<?> unused = Sockets.stop(loops);
-        unused = Sockets.stop(heartbeatLoops);
-        unused = Sockets.stop(pingLoop);
+        Sockets.stop(loops);
+        Sockets.stop(heartbeatLoops);
+        Sockets.stop(pingLoop);
     }
 
     @Override
@@ -317,11 +317,8 @@ final class NettyRpcClient implements RpcClient {
         settings.formats().forget(endpoint);
         PeerId peer = new PeerId(endpoint, 0);
         try {
-            Future<?> unused =
-                    RpcUtils.runInThread(
-                            () ->
-                                    replicatorGroups.forEach(
-                                            group -> group.checkReplicator(peer, true)));
+            RpcUtils.runInThread(
+                    () -> replicatorGroups.forEach(group -> group.checkReplicator(peer, true)));
         } catch (RejectedExecutionException e) {
             LOG.warn("No thread to start the replicator of {}", endpoint);
         }

@@ -18,7 +18,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftlock.server.wire.Backpressure;
 import io.raftlock.server.wire.ConnectionLimit;
@@ -221,8 +220,8 @@ public final class NettyRpcServer implements RpcServer {
             channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
         }
         closeConnections();
-        Future<?> unused = Sockets.stop(acceptor);
-        unused = Sockets.stop(loops);
+        Sockets.stop(acceptor);
+        Sockets.stop(loops);
     }
 
     int connections() {

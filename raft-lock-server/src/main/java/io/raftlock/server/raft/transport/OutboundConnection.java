@@ -7,7 +7,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.collection.LongObjectHashMap;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.raftlock.server.wire.SocketWriter;
 import io.raftlock.server.wire.Sockets;
 
@@ -139,12 +138,11 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
      */
     private void setTimer(long dueNanos) {
         if (!isTimerSet || dueNanos - timerDueNanos < 0) {
-            ScheduledFuture<?> unused =
-                    channel.eventLoop()
-                            .schedule(
-                                    () -> timerExpired(dueNanos),
-                                    dueNanos - System.nanoTime(),
-                                    TimeUnit.NANOSECONDS);
+            channel.eventLoop()
+                    .schedule(
+                            () -> timerExpired(dueNanos),
+                            dueNanos - System.nanoTime(),
+                            TimeUnit.NANOSECONDS);
             isTimerSet = true;
             timerDueNanos = dueNanos;
         }
@@ -210,12 +208,11 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         if (System.nanoTime() - dueNanos < LATE_TIMER_NANOS) {
             failOverdue(dueNanos);
         } else {
-            ScheduledFuture<?> unused =
-                    channel.eventLoop()
-                            .schedule(
-                                    () -> failOverdue(dueNanos),
-                                    TIME_TO_READ_MILLIS,
-                                    TimeUnit.MILLISECONDS);
+            channel.eventLoop()
+                    .schedule(
+                            () -> failOverdue(dueNanos),
+                            TIME_TO_READ_MILLIS,
+                            TimeUnit.MILLISECONDS);
         }
     }
 
@@ -271,8 +268,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         if (delay.isZero()) {
             action.run();
         } else {
-            ScheduledFuture<?> unused =
-                    channel.eventLoop().schedule(action, delay.toMillis(), TimeUnit.MILLISECONDS);
+            channel.eventLoop().schedule(action, delay.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 }

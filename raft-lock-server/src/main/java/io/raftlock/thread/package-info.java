@@ -1,0 +1,5 @@
+/** Thread creation for the node and the commands. */
+@NullMarked
+package io.raftlock.thread;
+
+import org.jspecify.annotations.NullMarked;
