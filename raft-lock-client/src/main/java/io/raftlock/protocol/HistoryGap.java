@@ -80,7 +80,9 @@ public record HistoryGap(
     HistoryGap intersection(HistoryGap other) {
         HistoryGap start = afterPosition >= other.afterPosition ? this : other;
         HistoryGap end = lastPosition <= other.lastPosition ? this : other;
+        // If the later start has no time, this gap's start is a lower bound for it.
+        long startMillis = start.fromMillis == 0 ? fromMillis : start.fromMillis;
         return new HistoryGap(
-                kind, start.afterPosition, end.lastPosition, start.fromMillis, end.toMillis, 0);
+                kind, start.afterPosition, end.lastPosition, startMillis, end.toMillis, 0);
     }
 }

@@ -50,6 +50,7 @@ final class CertsCommand implements Callable<Integer> {
     private static final Duration BACKDATE = Duration.ofHours(1);
 
     private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+    private static final Pattern DOTTED_NUMBERS = Pattern.compile("[0-9]+[.][0-9.]*");
 
     private final ObjectNode jsonResult = JsonText.object();
 
@@ -131,6 +132,12 @@ final class CertsCommand implements Callable<Integer> {
                 throw new CommandException(
                         ExitCode.CANNOT_START,
                         "found host \"%s\", expected a host name or an IP address without a port"
+                                .formatted(host));
+            }
+            if (DOTTED_NUMBERS.matcher(host).matches() && !NetUtil.isValidIpV4Address(host)) {
+                throw new CommandException(
+                        ExitCode.CANNOT_START,
+                        "found host \"%s\", expected an IP address of four numbers from 0 to 255"
                                 .formatted(host));
             }
             try {

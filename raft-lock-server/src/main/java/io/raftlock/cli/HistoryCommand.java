@@ -104,8 +104,10 @@ final class HistoryCommand extends LeaderCommand {
                 limit >= 1 && limit <= MAX_LIMIT,
                 "--limit: found %d, expected 1 to %d".formatted(limit, MAX_LIMIT));
         require(token == null || token > 0, "--token: found " + token + ", expected at least 1");
-        long sinceMillis = since == null ? 0 : parse(timeText, "--since", since).firstMillis();
-        long untilMillis = until == null ? 0 : parse(timeText, "--until", until).lastMillis();
+        TimeText.Span start = since == null ? null : parse(timeText, "--since", since, null);
+        long sinceMillis = start == null ? 0 : start.firstMillis();
+        long untilMillis =
+                until == null ? 0 : parse(timeText, "--until", until, start).lastMillis();
         require(
                 untilMillis == 0 || untilMillis >= sinceMillis,
                 "--until (%s) is before --since (%s): swap them, or give dates"
@@ -123,8 +125,9 @@ final class HistoryCommand extends LeaderCommand {
                 isLostOnly);
     }
 
-    private TimeText.Span parse(TimeText timeText, String option, String text) {
-        TimeText.Span span = timeText.parse(option, text);
+    private TimeText.Span parse(
+            TimeText timeText, String option, String text, TimeText.@Nullable Span start) {
+        TimeText.Span span = timeText.parse(option, text, start);
         span.warning()
                 .ifPresent(warning -> output.err().printf("raft-lock: %s: %s%n", option, warning));
         return span;

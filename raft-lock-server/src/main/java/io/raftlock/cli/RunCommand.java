@@ -2,6 +2,7 @@ package io.raftlock.cli;
 
 import io.raftlock.cli.run.JobControl;
 import io.raftlock.cli.run.LockedRun;
+import io.raftlock.cli.run.ReportWriter;
 import io.raftlock.cli.run.RunListener;
 import io.raftlock.cli.run.Wanted;
 import io.raftlock.client.AcquireOptions;
@@ -9,6 +10,7 @@ import io.raftlock.client.LockException;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.DurationText;
 
@@ -58,6 +60,8 @@ final class RunCommand implements Callable<Integer> {
      */
     private static final Duration MIN_TTL = Duration.ofSeconds(2);
 
+    private static final Duration MAX_TTL =
+            Duration.ofMillis(ProtocolLimits.MAX_SESSION_TTL_MILLIS);
     private static final int MAX_EXIT_CODE = 255;
 
     @Spec private @Nullable CommandSpec spec;
@@ -139,13 +143,16 @@ final class RunCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
         validateOptions(commandLine.getParseResult().originalArgs());
-        RunListener report = new RunReport(name, isJson, isQuiet, commandLine.getErr());
-        try (JobControl control = JobControl.open()) {
+        try (JobControl control = JobControl.open();
+                ReportWriter err = new ReportWriter(commandLine.getErr())) {
             // If the arguments cannot be passed on as raw bytes, they must be valid text.
             if (!control.keepsArguments()) {
                 command.forEach(RunCommand::requireDecoded);
             }
-            return run(Objects.requireNonNull(cluster), control, report);
+            RunListener report = new RunReport(name, isJson, isQuiet, err);
+            int exitCode = run(Objects.requireNonNull(cluster), control, report);
+            err.drain(control);
+            return exitCode;
         } catch (LockRefusedException refused) {
             throw new CommandException(ExitCode.CANNOT_START, explain(refused));
         } catch (IllegalArgumentException invalid) {
@@ -179,6 +186,9 @@ final class RunCommand implements Callable<Integer> {
 
     private static String explain(LockRefusedException refused) {
         String message = String.valueOf(refused.getMessage());
+        if (refused.code() == RefusalCode.INVALID_TTL) {
+            return "--ttl: " + message;
+        }
         if (refused.code() == RefusalCode.WRONG_KIND) {
             return message
                     + " (all commands that use one name must pass the same --permits, or must all"
@@ -197,11 +207,14 @@ final class RunCommand implements Callable<Integer> {
                     ExitCode.CANNOT_START,
                     "expected -- between the lock and the command, as in: raft-lock run nightly -- ./report.sh");
         }
-        if (ttl.compareTo(MIN_TTL) < 0) {
+        if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "--ttl: found %s, expected at least %s"
-                            .formatted(DurationText.format(ttl), DurationText.format(MIN_TTL)));
+                    "--ttl: found %s, expected at least %s and at most %s"
+                            .formatted(
+                                    DurationText.format(ttl),
+                                    DurationText.format(MIN_TTL),
+                                    DurationText.format(MAX_TTL)));
         }
         if (conflictCode < 0 || conflictCode > MAX_EXIT_CODE) {
             throw new CommandException(

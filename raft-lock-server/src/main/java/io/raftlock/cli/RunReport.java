@@ -2,11 +2,11 @@ package io.raftlock.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.raftlock.cli.run.ReportWriter;
 import io.raftlock.cli.run.RunListener;
 import io.raftlock.client.FencingToken;
 import io.raftlock.server.config.PrintableText;
 
-import java.io.PrintWriter;
 import java.util.function.Consumer;
 
 /**
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  *
  * @param isQuiet whether to suppress the messages that another owner holds the lock
  */
-record RunReport(String lock, boolean isJson, boolean isQuiet, PrintWriter err)
+record RunReport(String lock, boolean isJson, boolean isQuiet, ReportWriter err)
         implements RunListener {
     @Override
     public void waiting() {

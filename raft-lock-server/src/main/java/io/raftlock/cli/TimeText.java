@@ -43,7 +43,7 @@ record TimeText(ZonedDateTime now) {
      *
      * @param warning present if a change of the zone's offset repeats or skips that local time
      */
-    record Span(long firstMillis, long lastMillis, Optional<String> warning) {
+    record Span(long firstMillis, long lastMillis, boolean namesDay, Optional<String> warning) {
         Span {
             firstMillis = Math.max(1, firstMillis);
             lastMillis = Math.max(1, lastMillis);
@@ -56,9 +56,17 @@ record TimeText(ZonedDateTime now) {
      * @throws CommandException if the text is not a time
      */
     Span parse(String option, String text) {
+        return parse(option, text, null);
+    }
+
+    /**
+     * Parses the end of a period. If only its {@code start} names a day, a time of day means the
+     * first such time from that start on.
+     */
+    Span parse(String option, String text, @Nullable Span start) {
         Matcher parts = DAY_AND_TIME.matcher(text.toUpperCase(Locale.ROOT));
         try {
-            return parts.matches() ? dayOrTime(parts) : ago(text);
+            return parts.matches() ? dayOrTime(parts, start) : ago(text);
         } catch (IllegalArgumentException | DateTimeException | ArithmeticException invalid) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -75,10 +83,10 @@ record TimeText(ZonedDateTime now) {
                         .map(DurationText::parse)
                         .reduce(Duration.ZERO, Duration::plus);
         long millis = millis(now.minus(duration));
-        return new Span(millis, millis, Optional.empty());
+        return new Span(millis, millis, /* namesDay= */ false, Optional.empty());
     }
 
-    private Span dayOrTime(Matcher parts) {
+    private Span dayOrTime(Matcher parts, @Nullable Span start) {
         ZoneId zone = parts.group("zone") == null ? now.getZone() : ZoneId.of(parts.group("zone"));
         LocalDate day = day(parts.group("day"), now.withZoneSameInstant(zone).toLocalDate());
         String time = parts.group("time");
@@ -86,18 +94,33 @@ record TimeText(ZonedDateTime now) {
             return new Span(
                     millis(day.atStartOfDay(zone)),
                     millis(day.plusDays(1).atStartOfDay(zone)) - 1,
+                    /* namesDay= */ true,
                     Optional.empty());
         }
         LocalDateTime local =
                 day.atTime(LocalTime.parse(time.indexOf(':') == 1 ? "0" + time : time));
-        if (parts.group("day") == null && local.atZone(zone).isAfter(now)) {
-            local = local.minusDays(1);
+        if (parts.group("day") != null) {
+            return timeSpan(parts, local, zone);
         }
+        if (start != null && start.namesDay()) {
+            local =
+                    local.with(
+                            LocalDate.ofInstant(Instant.ofEpochMilli(start.firstMillis()), zone));
+            Span sameDay = timeSpan(parts, local, zone);
+            return sameDay.lastMillis() < start.firstMillis()
+                    ? timeSpan(parts, local.plusDays(1), zone)
+                    : sameDay;
+        }
+        return timeSpan(parts, local.atZone(zone).isAfter(now) ? local.minusDays(1) : local, zone);
+    }
+
+    private static Span timeSpan(Matcher parts, LocalDateTime local, ZoneId zone) {
         ZonedDateTime first = local.atZone(zone);
         long restMillis = parts.group("seconds") == null ? Duration.ofMinutes(1).toMillis() - 1 : 0;
         return new Span(
                 millis(first),
                 millis(first.withLaterOffsetAtOverlap()) + restMillis,
+                parts.group("day") != null,
                 ambiguity(local, zone));
     }
 

@@ -19,6 +19,7 @@ import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.net.NodeFacts;
 import io.raftlock.server.raft.membership.Lineage;
 import io.raftlock.server.tls.NodeTls;
+import io.raftlock.thread.Daemons;
 
 import org.jspecify.annotations.Nullable;
 
@@ -80,11 +81,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
                         IDLE_SECONDS,
                         TimeUnit.SECONDS,
                         new ArrayBlockingQueue<>(MAX_QUEUED_REQUESTS),
-                        task -> {
-                            Thread thread = new Thread(task, name);
-                            thread.setDaemon(true);
-                            return thread;
-                        });
+                        Daemons.factory(name));
         executor.allowCoreThreadTimeOut(true);
         return executor;
     }
@@ -186,7 +183,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
             return Optional.empty();
         }
         return Optional.of(
-                ("found a session TTL of %s, expected %s to %s: change the client's sessionTtl, or"
+                ("found a session TTL of %s, expected %s to %s: ask for another TTL, or change"
                                 + " session.min-ttl and session.max-ttl of all nodes")
                         .formatted(
                                 DurationText.format(ttl),

@@ -56,6 +56,8 @@ class CertsCommandTest {
         "n1=,              'found host \"\", expected a host name or an IP address'",
         "n1=b\u00FCcher.example, expected a host name or an IP address",
         "n1=10.0.0.1:7401, an IP address without a port",
+        "n1=999.1.1.1,     four numbers from 0 to 255",
+        "n1=10.0.1,        four numbers from 0 to 255",
         "--days=0,         'found 0 days, expected 1 to 3650'",
     })
     void whatCannotBeInACertificateIsRefusedAndNothingWritten(String argument, String message) {

@@ -214,4 +214,16 @@ class HistoryCommandTest {
         assertThat(program.run("history", "daily", "--since", since, "--until=today UTC")).isZero();
         assertThat(program.out()).containsSubsequence("report", "Searched from", ":59.999 ");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2020-03-01 10:00, 11:00, 2020-03-01 11:00:59.999",
+        "2020-03-01 10:00:30, 10:00, 2020-03-01 10:00:59.999",
+        "2020-03-01 23:00, 5:00, 2020-03-02 05:00:59.999",
+        "2020-03-01, 11:00, 2020-03-01 11:00:59.999"
+    })
+    void anEndWithoutADayFollowsTheDayOfTheStart(String since, String until, String end) {
+        assertThat(program.run("history", "--since", since, "--until", until)).isZero();
+        assertThat(program.out()).contains(end);
+    }
 }

@@ -207,7 +207,8 @@ class RunCommandTest {
         "run x echo -- a, expected -- between",
         "run x --, COMMAND",
         "run x --ttl 1s -- true, expected at least 2s",
-        "run x --ttl 25h -- true, must be from",
+        "run x --ttl 25h -- true, --ttl: found 25h",
+        "run x --ttl 2h -- true, --ttl: ",
         "run x -- echo \uFFFD, LC_ALL",
         "run \uFFFD -- true, LC_ALL"
     })

@@ -1,6 +1,7 @@
 package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
@@ -271,5 +272,48 @@ class RunLauncherTest {
                         installed.run(
                                 "raft-lock run x -- ./none 2>/dev/null; echo $?; raft-lock run x 2>/dev/null; echo $?"))
                 .isEqualTo("127\n2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KILL, run was killed", "STOP, run is paused"})
+    void theLeaseIsNotBlamedForASignal(String signal, String reason) throws Exception {
+        Path errors = folder.resolve(signal + ".err");
+        Process run =
+                start(
+                        signal
+                                + " --ttl 4s -- sh -c 'trap \"\" TERM; echo up; exec sleep 600' 2>"
+                                + errors);
+        assertThat(nextLine(run)).isEqualTo("up");
+        run.descendants().forEach(started::add);
+
+        Programs.signal(run.pid(), signal);
+
+        Await.until(
+                "the report",
+                Patience.LONG,
+                () -> contentOf(errors.toFile()).contains("cannot keep"));
+        assertThat(errors).content().contains(reason);
+    }
+
+    @Test
+    void aFullPipeNeitherKeepsTheLockNorHidesASignal() throws Exception {
+        // The command fills the pipe to its last byte, and nobody reads it.
+        String fill = "dd if=/dev/zero of=/dev/fd/3 bs=1 oflag=nonblock";
+        Process run =
+                installed
+                        .shell(
+                                "exec setsid raft-lock run full --json -- sh -c '%s 3>&2 2>/dev/null; echo full; exit 7'"
+                                        .formatted(fill))
+                        .redirectErrorStream(false)
+                        .redirectError(ProcessBuilder.Redirect.PIPE)
+                        .start();
+        started.add(run.toHandle());
+        assertThat(nextLine(run)).isEqualTo("full");
+        run.descendants().forEach(started::add);
+
+        Await.until("the release", Patience.LONG, () -> other.describe("full").isEmpty());
+        Programs.signal(run.pid(), "TERM");
+
+        assertThat(exitCode(run)).isEqualTo(7);
     }
 }

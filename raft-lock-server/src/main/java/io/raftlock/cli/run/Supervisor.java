@@ -134,7 +134,7 @@ final class Supervisor {
                 isLockLost = true;
                 watchdog.terminateJob();
                 listener.losing(
-                        isWatchdogAlive || isExpired ? whyLost() : "its watchdog was killed");
+                        isWatchdogAlive || isExpired ? whyLost(state) : "its watchdog was killed");
             }
             if (hasEnded || mustKill) {
                 return;
@@ -178,7 +178,7 @@ final class Supervisor {
         }
     }
 
-    private String whyLost() {
+    private String whyLost(JobControl.State state) {
         CompletableFuture.anyOf(releaseRequest, loss)
                 .completeOnTimeout("", REASON_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
@@ -191,7 +191,12 @@ final class Supervisor {
                             + (operatorReason.isEmpty()
                                     ? ""
                                     : " with the reason " + PrintableText.quoted(operatorReason));
-            case LEASE_RAN_OUT -> "its lease was not renewed in time";
+            case LEASE_RAN_OUT ->
+                    switch (state) {
+                        case RUNNING -> "its lease was not renewed in time";
+                        case PAUSED -> "raft-lock run is paused";
+                        case GONE -> "raft-lock run was killed";
+                    };
             case SESSION_EXPIRED, SESSION_CLOSED, CLIENT_CLOSED -> "its session has ended";
             case MAX_HOLD_REACHED, NO_LONGER_HELD -> "its hold has ended";
         };

@@ -40,14 +40,16 @@ public final class ConfigException extends RuntimeException {
      * is unknown, or if the key is not in the file.
      */
     public ConfigException in(Path file, int line) {
-        String location = line == 0 ? file.toString() : file + ":" + line;
-        return new ConfigException(key, problem, location + ": " + key + ": " + problem, this);
+        return from(line == 0 ? file.toString() : file + ":" + line);
     }
 
     /** Returns the same error, prefixed with the name of the key's environment variable. */
     ConfigException withVariableName() {
-        return new ConfigException(
-                key, problem, ConfigVariables.nameOf(key) + ": " + key + ": " + problem, this);
+        return from(ConfigVariables.nameOf(key));
+    }
+
+    ConfigException from(String source) {
+        return new ConfigException(key, problem, source + ": " + key + ": " + problem, this);
     }
 
     String key() {

@@ -3,6 +3,7 @@ package io.raftlock.server.config;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -140,6 +141,14 @@ public final class ConfigLoader {
      * Annotates an error found after loading with the variable or file that set the offending key.
      */
     public ConfigException withSource(ConfigException error) {
+        List<String> sources = new ArrayList<>(variables.namesInSection(error.key()));
+        if (!sources.isEmpty()) {
+            // An error about a whole section, such as tls, can come from any of its keys.
+            if (yaml != null && yaml.toRawConfig().hasSection(error.key())) {
+                sources.add(String.valueOf(file));
+            }
+            return error.from(String.join(", ", sources));
+        }
         return file == null || variables.sets(error.key())
                 ? error.withVariableName()
                 : error.in(file, 0);

@@ -74,6 +74,14 @@ final class ConfigVariables {
         return values.containsKey(withoutIndex(key));
     }
 
+    /** Returns the variables that supply keys of the section. */
+    List<String> namesInSection(String section) {
+        return values.keySet().stream()
+                .filter(key -> key.startsWith(section + "."))
+                .map(ConfigVariables::nameOf)
+                .toList();
+    }
+
     List<String> keys() {
         return List.copyOf(values.keySet());
     }

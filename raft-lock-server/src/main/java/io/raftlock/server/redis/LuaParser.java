@@ -140,7 +140,7 @@ final class LuaParser {
     }
 
     private Statement function() {
-        String name = name();
+        String name = newName();
         expect("(");
         List<String> parameters = nextIs(")") ? List.of() : names();
         expect(")");
@@ -173,12 +173,17 @@ final class LuaParser {
     private List<String> names() {
         List<String> names = new ArrayList<>();
         do {
-            names.add(name());
+            names.add(newName());
         } while (accept(","));
-        if (names.contains("ipairs") || names.contains("pairs")) {
+        return names;
+    }
+
+    private String newName() {
+        String name = name();
+        if (name.equals("ipairs") || name.equals("pairs")) {
             throw new UnsupportedScript("redefines ipairs or pairs");
         }
-        return names;
+        return name;
     }
 
     private List<Expression> expressions() {

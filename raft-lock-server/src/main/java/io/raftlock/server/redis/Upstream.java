@@ -189,8 +189,7 @@ final class Upstream implements LeaderSession.Owner {
     /** Registers a future to complete when the acquire with this number leaves the queue. */
     void registerWait(long number, CompletableFuture<Boolean> isGranted) {
         if (!isGranted.isDone() && waits.putIfAbsent(number, isGranted) == null) {
-            CompletableFuture<Boolean> unused =
-                    isGranted.whenComplete((granted, failure) -> waits.remove(number));
+            isGranted.whenComplete((granted, failure) -> waits.remove(number));
         }
     }
 
@@ -200,18 +199,17 @@ final class Upstream implements LeaderSession.Owner {
      */
     void cancel(SessionId sessionId, long acquireNumber) {
         if (session.hasId(sessionId)) {
-            CompletableFuture<Response> unused =
-                    ask(
-                                    Kind.CLEAN_UP,
-                                    (id, number, answeredUpTo) ->
-                                            new Request.CancelAcquire(
-                                                    id, number, answeredUpTo, acquireNumber))
-                            .whenComplete(
-                                    (answer, failure) -> {
-                                        if (failure != null && session.hasId(sessionId)) {
-                                            session.abandon();
-                                        }
-                                    });
+            ask(
+                            Kind.CLEAN_UP,
+                            (id, number, answeredUpTo) ->
+                                    new Request.CancelAcquire(
+                                            id, number, answeredUpTo, acquireNumber))
+                    .whenComplete(
+                            (answer, failure) -> {
+                                if (failure != null && session.hasId(sessionId)) {
+                                    session.abandon();
+                                }
+                            });
         }
     }
 
@@ -313,9 +311,8 @@ final class Upstream implements LeaderSession.Owner {
         }
         call.isInFlight = true;
         Request request = call.factory.request(id, call.number, answeredUpTo());
-        CompletableFuture<Void> unused =
-                session.ask(markIfFirstAttempt(call, request))
-                        .thenAccept(answer -> onResponse(call, answer));
+        session.ask(markIfFirstAttempt(call, request))
+                .thenAccept(answer -> onResponse(call, answer));
     }
 
     /**
@@ -385,9 +382,13 @@ final class Upstream implements LeaderSession.Owner {
     }
 
     private static Refusal refusalOf(Response.Refused refused) {
+        // The limit is usually at its maximum already. The state machine's advice is part of the
+        // replicated state, so rewording it there would make releases disagree.
+        String message =
+                refused.message()
+                        .replace(", or raise redis.max-ttl", " (redis.max-ttl cannot exceed 24h)");
         return new Refusal(
-                (refused.code() == ErrorCode.DENIED ? "NOPERM " : Refusal.POLICY)
-                        + refused.message());
+                (refused.code() == ErrorCode.DENIED ? "NOPERM " : Refusal.POLICY) + message);
     }
 
     /**

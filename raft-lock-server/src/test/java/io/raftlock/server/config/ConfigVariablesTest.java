@@ -213,4 +213,15 @@ class ConfigVariablesTest {
                     .hasMessageContaining("hold-format: found " + wrong);
         }
     }
+
+    @Test
+    void anErrorAboutASectionNamesTheSourcesOfItsKeys() throws IOException {
+        ConfigException error = new ConfigException("tls", "wrong key");
+        set("TLS_KEY=other.key");
+
+        assertThat(with(FILE + "tls: {certificate: n1.pem}").withSource(error))
+                .hasMessage("RAFT_LOCK_TLS_KEY, %s: tls: wrong key", folder.resolve("node.yaml"));
+        assertThat(with(FILE).withSource(error)).hasMessage("RAFT_LOCK_TLS_KEY: tls: wrong key");
+        assertThat(withoutFile().withSource(error)).hasMessage("RAFT_LOCK_TLS_KEY: tls: wrong key");
+    }
 }

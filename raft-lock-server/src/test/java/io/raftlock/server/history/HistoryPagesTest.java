@@ -63,6 +63,14 @@ class HistoryPagesTest {
     }
 
     @Test
+    void aGapThatALaggingFollowerShortensKeepsItsStartTime() {
+        Response.History whole =
+                HistoryPages.complete(page(9, List.of(gap(2, 7)), 0), page(5, List.of(), 0), 10);
+
+        assertThat(whole.gaps()).extracting(HistoryGap::fromMillis).containsExactly(2L);
+    }
+
+    @Test
     void theResultEndsWhereEitherNodeStoppedLookingOrAtTheLimit() {
         Response.History leader = page(9, List.of(gap(2, 7)), 0, 8, 1);
         Response.History follower = page(9, List.of(), 5, 8, 6, 5);

@@ -73,6 +73,7 @@ class ScriptParsingTest {
                     return redis.call('hset', KEYS[1], 'f', 1)                        | calls HSET
                     if ARGV then redis.call('publish', 'c', 1) end                    | calls PUBLISH
                     return redis.call('in' .. 'cr', KEYS[1])                          | calls INCR
+                    local function ipairs(list) return 1 end                          | redefines ipairs
                     return redis.call('set', KEYS[1], ARGV[1], 'px', 9)               | without a condition
                     if redis.call('get', KEYS[1]) then redis.call('set', KEYS[1], 1) end | without a condition
                     return redis.call('get', KEYS[1]) + 1                             | value of a key

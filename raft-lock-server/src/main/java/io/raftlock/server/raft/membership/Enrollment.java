@@ -165,8 +165,11 @@ record Enrollment(
      */
     static Enrollment parse(String text) {
         int end = text.lastIndexOf(CHECKSUM);
-        if (!text.startsWith(FORMAT + "\n") || end < 0) {
+        if (!text.startsWith(FORMAT + "\n")) {
             throw new IllegalArgumentException("it does not begin with " + FORMAT);
+        }
+        if (end < 0) {
+            throw new IllegalArgumentException("it ends before its checksum");
         }
         String content = text.substring(0, end);
         if (!text.substring(end + CHECKSUM.length()).strip().equals(checksum(content))) {

@@ -21,7 +21,12 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     private long nextProgressEventNanos;
 
     FrameDecoder(RaftMessage.Direction expectedDirection) {
-        super(Frame.MAX_FRAME_BYTES, 0, Frame.LENGTH_BYTES, 0, Frame.LENGTH_BYTES);
+        super(
+                Frame.LENGTH_BYTES + Frame.MAX_FRAME_BYTES,
+                0,
+                Frame.LENGTH_BYTES,
+                0,
+                Frame.LENGTH_BYTES);
         this.expectedDirection = expectedDirection;
     }
 

@@ -1,6 +1,7 @@
 package io.raftlock.server.raft.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.raft.storage.DataDirectory;
@@ -36,5 +37,11 @@ class GoldenMembershipTest {
     @Test
     void theMembershipIsWrittenUnchanged() {
         assertThat(GOLDEN.resolve("membership")).hasContent(ENROLLMENT.text());
+    }
+
+    @Test
+    void aTruncatedFileIsNotBlamedOnItsFirstLine() {
+        assertThatThrownBy(() -> Enrollment.parse("format=1\nstate="))
+                .hasMessage("it ends before its checksum");
     }
 }

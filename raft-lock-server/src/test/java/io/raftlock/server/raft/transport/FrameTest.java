@@ -151,6 +151,31 @@ class FrameTest {
     }
 
     @Test
+    void theLongestFrameThatIsEncodedIsAlsoDecoded() {
+        int protobufBytes = 7;
+        byte[] data =
+                new byte
+                        [Frame.MAX_FRAME_BYTES
+                                - Frame.HEADER_BYTES
+                                - Frame.CHECKSUM_BYTES
+                                - protobufBytes];
+        Frame sent =
+                Frame.of(
+                        1,
+                        GetFileResponse.newBuilder()
+                                .setEof(true)
+                                .setData(ByteString.copyFrom(data))
+                                .build());
+        ByteBuf bytes = sent.encode(UnpooledByteBufAllocator.DEFAULT);
+        assertThat(bytes.getInt(0)).isEqualTo(Frame.MAX_FRAME_BYTES);
+        EmbeddedChannel channel = receiver(sent.type().direction());
+
+        channel.writeInbound(bytes);
+
+        assertThat((Frame) channel.readInbound()).isNotNull();
+    }
+
+    @Test
     void anOverlongMessageIsNotEncoded() {
         byte[] data = new byte[Frame.MAX_FRAME_BYTES];
         Message body =

@@ -1,0 +1,66 @@
+package io.raftlock.cli.run;
+
+import io.raftlock.thread.Daemons;
+
+import java.io.PrintWriter;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Prints the few lines of a run on a thread of its own, so that a full pipe can neither keep the
+ * lock held nor make the process ignore signals. Thread-safe.
+ */
+public final class ReportWriter implements AutoCloseable {
+    private static final long WRITE_TIMEOUT_MILLIS = 250;
+
+    private final PrintWriter out;
+    private final ThreadPoolExecutor writer =
+            new ThreadPoolExecutor(
+                    1,
+                    1,
+                    0,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    Daemons.factory("report"));
+
+    public ReportWriter(PrintWriter out) {
+        this.out = out;
+        // The job may later use up the limit on threads.
+        writer.prestartCoreThread();
+    }
+
+    /** Queues a line, and waits briefly for it so that it stays in order with the job's output. */
+    public void println(String line) {
+        CountDownLatch written = new CountDownLatch(1);
+        writer.execute(
+                () -> {
+                    out.println(line);
+                    written.countDown();
+                });
+        try {
+            boolean unused = written.await(WRITE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits until all lines are written, a fatal signal arrives, or the launcher is gone. */
+    public void drain(JobControl control) throws InterruptedException {
+        writer.shutdown();
+        while (!writer.awaitTermination(WRITE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (control.state() == JobControl.State.GONE
+                    || control.awaitSignal(Supervisor.POLL_INTERVAL)
+                            .filter(received -> received.signal().isFatal())
+                            .isPresent()) {
+                return;
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        writer.shutdown();
+    }
+}
