@@ -1,75 +1,44 @@
 package io.raftlock.examples;
 
+import io.raftlock.harness.host.LineProcess;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.Unchecked;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.Writer;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** A {@link Depositor} in a process of its own. */
 final class DepositorProcess implements AutoCloseable {
     private static final Duration BOUND = Duration.ofSeconds(60);
 
-    private final Process process;
-    private final BufferedReader output;
-    private final Writer input;
+    private final LineProcess process;
 
     DepositorProcess(List<String> arguments) {
         List<String> flags = new ArrayList<>(Programs.SMALL_JVM);
         flags.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        try {
-            process =
-                    new ProcessBuilder(Programs.java(flags, Depositor.class.getName(), arguments))
-                            .redirectError(ProcessBuilder.Redirect.INHERIT)
-                            .start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        output = process.inputReader(StandardCharsets.UTF_8);
-        input = process.outputWriter(StandardCharsets.UTF_8);
+        List<String> command = Programs.java(flags, Depositor.class.getName(), arguments);
+        process = Unchecked.get(() -> new LineProcess(command));
         // A process that stands still would outlive this one.
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+        Runtime.getRuntime().addShutdownHook(new Thread(process::close));
     }
 
     /** Returns the next line that it prints. */
     String line() {
-        CompletableFuture<String> line = CompletableFuture.supplyAsync(this::readLine);
         try {
-            return line.orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS).join();
-        } catch (CompletionException e) {
+            return process.readLine(BOUND)
+                    .orElseThrow(
+                            () -> new DemoFailure("process %d has ended".formatted(process.pid())));
+        } catch (TimeoutException e) {
             throw new DemoFailure("process %d prints nothing".formatted(process.pid()), e);
-        }
-    }
-
-    private String readLine() {
-        try {
-            String line = output.readLine();
-            if (line == null) {
-                throw new DemoFailure("process %d has ended".formatted(process.pid()));
-            }
-            return line;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
     /** Lets it write. */
     void proceed() {
-        try {
-            input.write("\n");
-            input.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> process.writeLine(""));
     }
 
     /** As {@code kill -STOP}. */
@@ -84,6 +53,6 @@ final class DepositorProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly();
+        process.close();
     }
 }

@@ -1,14 +1,11 @@
 package io.raftlock.examples;
 
+import io.raftlock.harness.host.LineProcess;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.Unchecked;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.io.Writer;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,16 +19,15 @@ final class UserProcess implements AutoCloseable {
     private static final Duration EXIT_BOUND = Duration.ofSeconds(10);
 
     private final String name;
-    private final Process process;
-    private final Writer orders;
+    private final LineProcess process;
     private final LinkedBlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private final BiConsumer<String, Event> remarks;
 
-    private UserProcess(String name, Process process, BiConsumer<String, Event> remarks) {
+    private UserProcess(String name, LineProcess process, BiConsumer<String, Event> remarks) {
         this.name = name;
         this.remarks = remarks;
         this.process = process;
-        this.orders = process.outputWriter(StandardCharsets.UTF_8);
+        process.listen(line -> take(parse(line, System.nanoTime())), killed -> {});
     }
 
     /** One line that it reported, and when it arrived. */
@@ -49,17 +45,7 @@ final class UserProcess implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of(name, Long.toString(ttl.toMillis())));
         arguments.addAll(endpoints);
         List<String> command = Programs.java(flags, LockUser.class.getName(), arguments);
-        try {
-            Process process =
-                    new ProcessBuilder(command)
-                            .redirectError(ProcessBuilder.Redirect.INHERIT)
-                            .start();
-            UserProcess user = new UserProcess(name, process, remarks);
-            user.readEvents();
-            return user;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new UserProcess(name, Unchecked.get(() -> new LineProcess(command)), remarks);
     }
 
     String name() {
@@ -72,8 +58,7 @@ final class UserProcess implements AutoCloseable {
 
     void order(String line) {
         try {
-            orders.write(line + "\n");
-            orders.flush();
+            process.writeLine(line);
         } catch (IOException e) {
             throw new DemoFailure("%s's process takes no orders any more".formatted(name), e);
         }
@@ -116,15 +101,13 @@ final class UserProcess implements AutoCloseable {
 
     /** Kills the process as kill -9 does. */
     void kill() {
-        process.destroyForcibly();
-        awaitExit();
+        process.close();
+        process.awaitExit(EXIT_BOUND);
     }
 
     @Override
     public void close() {
-        if (process.isAlive()) {
-            kill();
-        }
+        kill();
     }
 
     private Event next(Report wanted, Duration bound, long deadline) {
@@ -139,36 +122,6 @@ final class UserProcess implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new DemoFailure("interrupted", e);
-        }
-    }
-
-    private void awaitExit() {
-        try {
-            if (!process.waitFor(EXIT_BOUND.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw unexpected("its process does not end");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new DemoFailure("interrupted", e);
-        }
-    }
-
-    private void readEvents() {
-        Thread reader = new Thread(this::readLines, "reports-of-" + name);
-        reader.setDaemon(true);
-        reader.start();
-    }
-
-    private void readLines() {
-        try (BufferedReader lines =
-                new BufferedReader(
-                        new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                take(parse(line, System.nanoTime()));
-            }
-        } catch (IOException closed) {
-            // The process was killed: there is nothing more to read.
-            return;
         }
     }
 

@@ -1,16 +1,17 @@
 package io.raftlock.bench.load;
 
 import io.raftlock.bench.load.Meter.Measurement;
+import io.raftlock.harness.host.LineProcess;
 import io.raftlock.harness.host.Programs;
 
-import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A program that puts load on a system. It says when it is ready, is told in a line what to
@@ -27,13 +28,11 @@ public final class LoadProcess implements AutoCloseable {
     public static final String FAILURE = "failure ";
 
     private final String name;
-    private final Process process;
-    private final BufferedReader lines;
+    private final LineProcess process;
 
-    private LoadProcess(String name, Process process) {
+    private LoadProcess(String name, LineProcess process) {
         this.name = name;
         this.process = process;
-        this.lines = process.inputReader(StandardCharsets.UTF_8);
     }
 
     /**
@@ -54,9 +53,7 @@ public final class LoadProcess implements AutoCloseable {
         int classPath = command.indexOf("-cp") + 1;
         jars.forEach(
                 jar -> command.set(classPath, jar + File.pathSeparator + command.get(classPath)));
-        return new LoadProcess(
-                name,
-                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
+        return new LoadProcess(name, new LineProcess(command));
     }
 
     /**
@@ -64,7 +61,7 @@ public final class LoadProcess implements AutoCloseable {
      *
      * @throws LoadFailure if it fails, or if it takes longer; it has ended then
      */
-    public void awaitReady(Duration longest) throws IOException {
+    public void awaitReady(Duration longest) {
         await(READY, longest);
     }
 
@@ -74,7 +71,7 @@ public final class LoadProcess implements AutoCloseable {
 
     /** Tells it what to measure. */
     public void tell(String line) throws IOException {
-        process.outputWriter(StandardCharsets.UTF_8).append(line).append('\n').flush();
+        process.writeLine(line);
     }
 
     /**
@@ -82,7 +79,7 @@ public final class LoadProcess implements AutoCloseable {
      *
      * @throws LoadFailure if it fails, or if it takes longer; it has ended then
      */
-    public Measurement awaitMeasurement(Duration longest) throws IOException {
+    public Measurement awaitMeasurement(Duration longest) {
         return MeasurementText.parse(await(MEASURED, longest));
     }
 
@@ -91,9 +88,18 @@ public final class LoadProcess implements AutoCloseable {
      *
      * @throws LoadFailure if it fails, or if it takes longer; it has ended then
      */
-    public String await(String beginning, Duration longest) throws IOException {
-        try (Bound bound = new Bound(longest, process::destroyForcibly)) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+    public String await(String beginning, Duration longest) {
+        long deadline = System.nanoTime() + longest.toNanos();
+        try {
+            while (System.nanoTime() - deadline < 0) {
+                Optional<String> next =
+                        process.readLine(Duration.ofNanos(deadline - System.nanoTime()));
+                if (next.isEmpty()) {
+                    throw new LoadFailure(
+                            "%s ended before it was %s, see its output"
+                                    .formatted(name, beginning.strip()));
+                }
+                String line = next.get();
                 if (line.startsWith(beginning)) {
                     return line.substring(beginning.length());
                 }
@@ -101,19 +107,18 @@ public final class LoadProcess implements AutoCloseable {
                     throw new LoadFailure(name + ": " + line.substring(FAILURE.length()));
                 }
             }
-            throw new LoadFailure(
-                    bound.passed()
-                            ? "%s was not %s within %d s"
-                                    .formatted(name, beginning.strip(), longest.toSeconds())
-                            : "%s ended before it was %s, see its output"
-                                    .formatted(name, beginning.strip()));
+        } catch (TimeoutException silent) {
+            // Reported below, like a process that prints only other lines.
         }
+        close();
+        throw new LoadFailure(
+                "%s was not %s within %d s"
+                        .formatted(name, beginning.strip(), longest.toSeconds()));
     }
 
-    /** Ends it at once, with all threads that its clients have. */
+    /** Kills the process, and with it all threads of its clients. */
     @Override
-    public void close() throws IOException {
-        process.destroyForcibly();
-        lines.close();
+    public void close() {
+        process.close();
     }
 }

@@ -7,17 +7,18 @@ import io.raftlock.chaos.history.Event.Membership;
 import io.raftlock.chaos.history.Event.Stage;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Host;
-import io.raftlock.harness.host.Daemons;
+import io.raftlock.harness.host.LineProcess;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.harness.host.Unchecked;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -31,7 +32,7 @@ public final class MemberOperator implements MemberChanges, AutoCloseable {
     private final Path errors;
     private final LongConsumer started;
     private final Consumer<Event> events;
-    private @Nullable Process program;
+    private @Nullable LineProcess program;
     private volatile Stage stage = Stage.COMPLETE;
 
     /**
@@ -61,33 +62,19 @@ public final class MemberOperator implements MemberChanges, AutoCloseable {
         events.accept(new MemberChange(System.nanoTime(), node, change, Stage.REQUESTED, ""));
         List<String> arguments = new ArrayList<>(List.of(change.toString(), node));
         arguments.addAll(nodes);
-        Process next =
-                Unchecked.get(
-                        new ProcessBuilder(
-                                                host.java(
-                                                        Programs.SMALL_JVM,
-                                                        MemberProgram.class,
-                                                        arguments))
-                                        .redirectError(
-                                                ProcessBuilder.Redirect.appendTo(errors.toFile()))
-                                ::start);
+        List<String> command = host.java(Programs.SMALL_JVM, MemberProgram.class, arguments);
+        Redirect log = Redirect.appendTo(errors.toFile());
+        LineProcess next = Unchecked.get(() -> new LineProcess(command, Map.of(), log));
         program = next;
         started.accept(next.pid());
-        Daemons.start("member-operator", () -> read(next));
+        // If the program is killed, the change stays incomplete.
+        next.listen(this::take, killed -> {});
     }
 
-    private void read(Process from) {
-        try (BufferedReader lines = from.inputReader()) {
-            String line = lines.readLine();
-            while (line != null) {
-                MemberChange answer = (MemberChange) EventLine.parse(line);
-                events.accept(answer);
-                stage = answer.stage();
-                line = lines.readLine();
-            }
-        } catch (IOException over) {
-            // The program was killed, which leaves the change incomplete.
-        }
+    private void take(String line) throws IOException {
+        MemberChange answer = (MemberChange) EventLine.parse(line);
+        events.accept(answer);
+        stage = answer.stage();
     }
 
     @Override
@@ -103,9 +90,9 @@ public final class MemberOperator implements MemberChanges, AutoCloseable {
     /** Gives up the last change if it is not complete. */
     @Override
     public void close() {
-        Process last = program;
+        LineProcess last = program;
         if (last != null) {
-            last.destroyForcibly();
+            last.close();
         }
     }
 }

@@ -4,11 +4,11 @@ import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.NodeSeen;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Host;
-import io.raftlock.harness.host.Daemons;
+import io.raftlock.harness.host.LineProcess;
 import io.raftlock.harness.host.Programs;
 
-import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,16 +32,17 @@ public final class StatusWatcher implements AutoCloseable {
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration END_BOUND = Duration.ofSeconds(5);
 
-    private final Process process;
+    private final LineProcess process;
     private final Consumer<Event> events;
     private final long startNanos = System.nanoTime();
     private final Map<String, NodeSeen> latest = new ConcurrentHashMap<>();
     private final Map<String, String> failures = new ConcurrentHashMap<>();
-    private final Thread reader = Daemons.create("status-watcher", this::read);
+    private final Thread reader;
 
-    private StatusWatcher(Process process, Consumer<Event> events) {
+    private StatusWatcher(LineProcess process, Consumer<Event> events) {
         this.process = process;
         this.events = events;
+        reader = process.listen(line -> take(EventLine.parse(line)), this::noteStop);
     }
 
     /**
@@ -60,13 +61,9 @@ public final class StatusWatcher implements AutoCloseable {
             throws IOException {
         List<String> arguments = new ArrayList<>(List.of(Long.toString(interval.toMillis())));
         arguments.addAll(nodes);
-        Process process =
-                new ProcessBuilder(host.java(Programs.SMALL_JVM, StatusProbe.class, arguments))
-                        .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
-                        .start();
-        StatusWatcher watcher = new StatusWatcher(process, events);
-        watcher.reader.start();
-        return watcher;
+        List<String> command = host.java(Programs.SMALL_JVM, StatusProbe.class, arguments);
+        Redirect log = Redirect.appendTo(errors.toFile());
+        return new StatusWatcher(new LineProcess(command, Map.of(), log), events);
     }
 
     /** Returns the id of the program's process. */
@@ -100,31 +97,14 @@ public final class StatusWatcher implements AutoCloseable {
         return Duration.ofNanos(System.nanoTime() - since);
     }
 
-    /** Whether the program runs. If not, the status of all nodes is outdated. */
-    public boolean isRunning() {
-        return process.isAlive();
-    }
-
     /** Stops the program. */
     @Override
     public void close() {
-        process.destroyForcibly();
+        process.close();
         try {
             reader.join(END_BOUND.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private void read() {
-        try (BufferedReader lines = process.inputReader()) {
-            String line = lines.readLine();
-            while (line != null) {
-                take(EventLine.parse(line));
-                line = lines.readLine();
-            }
-        } catch (IOException over) {
-            note("status-watch", "stopped: " + over.getMessage());
         }
     }
 
@@ -141,7 +121,9 @@ public final class StatusWatcher implements AutoCloseable {
         }
     }
 
-    private void note(String where, String text) {
-        events.accept(new Event.Noted(System.nanoTime(), StatusProbe.NO_ANSWER, where, text));
+    private void noteStop(IOException cause) {
+        String text = "stopped: " + cause.getMessage();
+        events.accept(
+                new Event.Noted(System.nanoTime(), StatusProbe.NO_ANSWER, "status-watch", text));
     }
 }

@@ -1,34 +1,25 @@
 package io.raftlock.chaos.host;
 
 import io.raftlock.chaos.Patience;
-import io.raftlock.harness.host.Daemons;
+import io.raftlock.harness.host.LineProcess;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.harness.host.Unchecked;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.Writer;
+import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** A JVM of its own that answers each line with a line. */
 public final class ChildJvm implements AutoCloseable {
     private static final Duration BOUND = Patience.LONG;
 
-    private final Process process;
-    private final Writer requests;
-    private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    private final LineProcess process;
 
-    private ChildJvm(Process process) {
+    private ChildJvm(LineProcess process) {
         this.process = process;
-        requests = process.outputWriter();
-        Daemons.start("answers of " + process.pid(), this::read);
     }
 
     /**
@@ -47,10 +38,8 @@ public final class ChildJvm implements AutoCloseable {
         allFlags.addAll(flags);
         List<String> command = new ArrayList<>(prefix);
         command.addAll(Programs.java(allFlags, main.getName(), arguments));
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.environment().putAll(environment);
-        return new ChildJvm(Unchecked.get(builder::start));
+        return new ChildJvm(
+                Unchecked.get(() -> new LineProcess(command, environment, Redirect.INHERIT)));
     }
 
     /** Starts one that answers to the requests of {@link Child}, with shims. */
@@ -73,47 +62,31 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     public void tell(String request) {
-        Unchecked.run(() -> requests.append(request + "\n").flush());
+        Unchecked.run(() -> process.writeLine(request));
     }
 
     public String answer() {
         try {
-            String answer = answers.poll(BOUND.toMillis(), TimeUnit.MILLISECONDS);
-            if (answer == null) {
-                throw new IllegalStateException("no answer from " + process);
-            }
-            return answer;
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
+            return process.readLine(BOUND)
+                    .orElseThrow(
+                            () -> new IllegalStateException("process " + pid() + " has ended"));
+        } catch (TimeoutException e) {
+            throw new IllegalStateException("no answer from process " + pid(), e);
         }
     }
 
     /** As {@code kill -9}; returns when it is gone. */
     public void kill() {
-        process.destroyForcibly();
+        process.close();
         awaitEnd();
     }
 
     public void awaitEnd() {
-        try {
-            if (!process.waitFor(BOUND.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IllegalStateException("does not end: " + process);
-            }
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        process.awaitExit(BOUND);
     }
 
     @Override
     public void close() {
         kill();
-    }
-
-    private void read() {
-        try (BufferedReader reader = process.inputReader()) {
-            reader.lines().forEach(answers::add);
-        } catch (IOException | UncheckedIOException gone) {
-            // Then nothing more comes.
-        }
     }
 }

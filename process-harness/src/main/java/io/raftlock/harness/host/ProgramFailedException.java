@@ -6,21 +6,12 @@ import java.util.List;
 public final class ProgramFailedException extends IllegalStateException {
     private static final int SHOWN_CHARS = 2_000;
 
-    private final String output;
-
     public ProgramFailedException(List<String> command, String how, String output) {
         super("%s: %s%s".formatted(String.join(" ", command), how, shown(output)));
-        this.output = output;
     }
 
     public ProgramFailedException(List<String> command, String how, Throwable cause) {
         super("%s: %s".formatted(String.join(" ", command), how), cause);
-        output = "";
-    }
-
-    /** Returns what the program wrote, on both its outputs. */
-    public String output() {
-        return output;
     }
 
     private static String shown(String output) {
