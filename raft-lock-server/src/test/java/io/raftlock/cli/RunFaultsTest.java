@@ -61,7 +61,7 @@ class RunFaultsTest {
         int port = TestPorts.unused();
         ExecutorService threads = Executors.newFixedThreadPool(ROUNDS_AT_ONCE);
         // Clients learn the advertised address, which must not be a way around their cable.
-        try (Cable advertised = new Cable(port);
+        try (WireTap advertised = WireTap.to(port);
                 LocalCluster node =
                         LocalCluster.in(folder)
                                 .behindProxy(0, "127.0.0.1:" + port, advertised.address())
@@ -111,7 +111,7 @@ class RunFaultsTest {
     private Round round(Fault fault, int number, int port, RaftLockClient next) throws Exception {
         String lock = fault + "-" + number;
         starts.acquire();
-        try (Cable cable = new Cable(port);
+        try (WireTap cable = WireTap.to(port);
                 RunProcess run =
                         new RunProcess(
                                 folder, cable.address(), lock, "10s", SCRIPTS.get(number % 2))) {

@@ -1,6 +1,9 @@
 package io.raftlock.cli;
 
+import io.raftlock.harness.host.Daemons;
+
 import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -8,13 +11,22 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Passes connections to a port of 127.0.0.1 on to another address, and keeps what it has seen. */
+/** A proxy on 127.0.0.1 that records its traffic and can be cut. Thread-safe. */
 public final class WireTap implements AutoCloseable {
     private final ServerSocket listening;
     private final String host;
     private final int hostPort;
     private final ByteArrayOutputStream seen = new ByteArrayOutputStream();
+    private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private volatile boolean isCut;
+
+    /** Forwards a free port to the given port of 127.0.0.1. */
+    static WireTap to(int port) throws IOException {
+        return new WireTap(0, "127.0.0.1", port);
+    }
 
     WireTap(int port, String host) throws IOException {
         this(port, host, port);
@@ -23,21 +35,18 @@ public final class WireTap implements AutoCloseable {
     public WireTap(int port, String host, int hostPort) throws IOException {
         this.hostPort = hostPort;
         this.host = host;
-        listening = new ServerSocket(port, 100, InetAddress.getByName("127.0.0.1"));
-        run(this::accept);
-    }
-
-    private static void run(Runnable task) {
-        Thread thread = new Thread(task, "wire-tap");
-        thread.setDaemon(true);
-        thread.start();
+        listening = new ServerSocket(port, 100, InetAddress.getLoopbackAddress());
+        Daemons.start("wire-tap", this::accept);
     }
 
     private void accept() {
         while (!listening.isClosed()) {
             try {
                 Socket caller = listening.accept();
-                run(() -> connect(caller));
+                sockets.add(caller);
+                if (!isCut) {
+                    Daemons.start("wire-tap", () -> connect(caller));
+                }
             } catch (IOException closed) {
                 return;
             }
@@ -45,31 +54,47 @@ public final class WireTap implements AutoCloseable {
     }
 
     private void connect(Socket caller) {
-        try (caller;
-                Socket node = new Socket(host, hostPort)) {
+        try {
+            Socket node = new Socket(host, hostPort);
+            sockets.add(node);
             caller.setTcpNoDelay(true);
             node.setTcpNoDelay(true);
-            run(() -> pass(node, caller));
+            Daemons.start("wire-tap", () -> pass(node, caller));
             pass(caller, node);
         } catch (IOException unreachable) {
-            // The caller sees that its connection is closed.
+            hangUp(caller);
         }
     }
 
-    /** Ends when one of them has closed its connection, and closes the other. */
     private void pass(Socket from, Socket to) {
-        try (from;
-                to) {
+        try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             byte[] buffer = new byte[16 * 1024];
-            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            for (int count = in.read(buffer); count >= 0 && !isCut; count = in.read(buffer)) {
                 seen.write(buffer, 0, count);
                 out.write(buffer, 0, count);
             }
         } catch (IOException closed) {
-            // As above.
+            // A reset ends the connection like a regular close.
         }
+        hangUp(from);
+        hangUp(to);
+    }
+
+    private void hangUp(Socket socket) {
+        if (!isCut) {
+            closeQuietly(socket);
+        }
+    }
+
+    String address() {
+        return "127.0.0.1:" + listening.getLocalPort();
+    }
+
+    /** Drops all traffic from now on, without telling either end. */
+    void cut() {
+        isCut = true;
     }
 
     public boolean hasSeen(String text) {
@@ -78,10 +103,15 @@ public final class WireTap implements AutoCloseable {
 
     @Override
     public void close() {
+        closeQuietly(listening);
+        sockets.forEach(WireTap::closeQuietly);
+    }
+
+    private static void closeQuietly(Closeable socket) {
         try {
-            listening.close();
+            socket.close();
         } catch (IOException ignored) {
-            // Nobody needs the port any more.
+            // The socket is released all the same.
         }
     }
 }
