@@ -214,6 +214,28 @@ class SnapshotFaultsTest {
         }
     }
 
+    @Test
+    void aRunningNodeThatWasCutOffReceivesTheSnapshot() throws Exception {
+        try (TestGroup group = TestGroup.started(root, 3)) {
+            SessionId session = group.openSession();
+            group.awaitEqualStates();
+            String behind = group.follower();
+            group.isolate(behind);
+            RaftGroup running = group.nodes.remove(behind);
+            try {
+                leaveBehind(group, session);
+            } finally {
+                group.nodes.put(behind, running);
+            }
+
+            group.heal();
+
+            group.awaitEqualStates();
+            assertThat(state(group, behind)).as("an installed snapshot").exists();
+            assertThat(group.fatal).isEmpty();
+        }
+    }
+
     /** Commits so many entries that a stopped node needs a snapshot to catch up. */
     private static void leaveBehind(TestGroup group, SessionId session) {
         for (int number = 1; number <= 20; number++) {

@@ -74,7 +74,7 @@ public final class TestGroup implements AutoCloseable {
     /** Replaced when a member moves to another address. */
     volatile List<Member> members;
 
-    final Map<String, RaftGroup> nodes = new ConcurrentHashMap<>();
+    public final Map<String, RaftGroup> nodes = new ConcurrentHashMap<>();
     final Map<String, Events> events = new ConcurrentHashMap<>();
     final Map<String, List<EntryObserver>> observers = new ConcurrentHashMap<>();
     final Collection<String> fatal = new ConcurrentLinkedQueue<>();
@@ -364,7 +364,7 @@ public final class TestGroup implements AutoCloseable {
     }
 
     /** Proposes the command until it is done. Only for commands that may be applied twice. */
-    Outcome perform(Command command) {
+    public Outcome perform(Command command) {
         BooleanSupplier passed = Polling.deadlineIn(Patience.LONG);
         while (!passed.getAsBoolean()) {
             if (verdict(leader(), command) instanceof Verdict.Done done) {

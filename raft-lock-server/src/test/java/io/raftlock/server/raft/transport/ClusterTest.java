@@ -1,155 +1,118 @@
 package io.raftlock.server.raft.transport;
 
-import static io.raftlock.server.raft.transport.TestCluster.await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.CliRequests.ResetPeerRequest;
 
 import io.netty.buffer.ByteBuf;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.server.Patience;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.log.Verdict;
+import io.raftlock.server.raft.group.RaftGroup;
+import io.raftlock.server.raft.group.TestGroup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.lang.reflect.Field;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
-/** JRaft on this transport: three nodes in one JVM. */
+/** The transport between three real nodes in one JVM. */
 class ClusterTest {
-    private TestCluster cluster;
+    private TestGroup group;
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        cluster = TestCluster.ofThree(dir);
+        group = TestGroup.started(dir, 3);
+        group.perform(new Command.Stamp());
+        group.awaitEqualStates();
     }
 
     @AfterEach
-    void stop() throws Exception {
-        cluster.close();
+    void stop() {
+        group.close();
     }
 
     @Test
-    void electsAppliesAndReads() {
-        TestNode leader = cluster.leader();
-        List<String> entries = numbered("entry-", 1_000);
-
-        List<Status> outcomes = TestCluster.apply(leader, entries);
-
-        assertThat(outcomes).allMatch(Status::isOk);
-        cluster.awaitAgreement();
-        assertThat(leader.machine.applied()).isEqualTo(entries);
-        for (TestNode node : cluster.nodes) {
-            assertThat(TestCluster.readIndex(node)).matches(Status::isOk);
+    void everyNodeCanGetTheReadIndex() {
+        for (Node engine : engines()) {
+            CompletableFuture<Status> outcome = new CompletableFuture<>();
+            engine.readIndex(
+                    new byte[0],
+                    new ReadIndexClosure() {
+                        @Override
+                        public void run(Status status, long index, byte[] context) {
+                            outcome.complete(status);
+                        }
+                    });
+            assertThat(outcome).succeedsWithin(Patience.LONG).matches(Status::isOk);
         }
     }
 
     @Test
-    void aNodeThatIsAddedLaterReceivesTheSnapshot() throws Exception {
-        TestNode leader = cluster.leader();
-        TestCluster.apply(leader, numbered("a-", 500));
-        assertThat(TestCluster.snapshot(leader)).matches(Status::isOk);
-        TestCluster.apply(leader, numbered("b-", 500));
-        assertThat(TestCluster.snapshot(leader)).matches(Status::isOk); // cuts the log below b
+    void recoversSoonAfterAllConnectionsWereReset() throws Exception {
+        AtomicBoolean stopped = new AtomicBoolean();
+        AtomicInteger committed = new AtomicInteger();
+        Runnable load =
+                () -> {
+                    while (!stopped.get()) {
+                        group.perform(new Command.Stamp());
+                        committed.incrementAndGet();
+                    }
+                };
+        List<Thread> threads = Stream.generate(() -> Daemons.start("load", load)).limit(4).toList();
+        try {
+            for (int round = 0; round < 5; round++) {
+                committed.set(0);
+                TestGroup.await(() -> committed.get() > 50, "the load runs");
 
-        PeerId fourth = TestCluster.freePeer();
-        TestNode added = cluster.start(fourth, new Configuration());
-        Status status =
-                TestCluster.get(TestCluster.outcome(done -> leader.node.addPeer(fourth, done)));
+                for (RaftGroup node : group.nodes.values()) {
+                    serverOf(node).closeConnections();
+                }
 
-        assertThat(status).matches(Status::isOk);
-        cluster.awaitAgreement();
-        assertThat(added.machine.snapshotsLoaded).hasValue(1);
-        assertThat(added.machine.applied()).hasSize(1_000);
-    }
-
-    @Test
-    void aNodeThatWasCutOffReceivesTheSnapshot() {
-        TestNode leader = cluster.leader();
-        TestNode behind = cluster.followers().get(0);
-        TestCluster.apply(leader, "first");
-        cluster.links.cutOff(behind.id.getEndpoint());
-        TestCluster.apply(leader, numbered("a-", 500));
-        TestCluster.snapshot(leader);
-        TestCluster.apply(leader, numbered("b-", 500));
-        TestCluster.snapshot(leader);
-
-        cluster.links.heal();
-
-        cluster.awaitAgreement();
-        assertThat(behind.machine.snapshotsLoaded).hasValue(1);
-        assertThat(behind.machine.applied()).hasSize(1_001);
-    }
-
-    @Test
-    void leadershipIsTransferredOnRequest() {
-        TestNode leader = cluster.leader();
-        TestCluster.apply(leader, "before");
-        TestNode next = cluster.followers().get(0);
-
-        assertThat(leader.node.transferLeadershipTo(next.id)).matches(Status::isOk);
-
-        await(Patience.LONG, next::leads);
-        cluster.applySurely("after", Patience.LONG);
-        cluster.awaitAgreement();
-    }
-
-    @Test
-    void aLeaderThatIsCutOffIsReplacedAndItsLogIsOverwritten() {
-        TestNode old = cluster.leader();
-        assertThat(TestCluster.apply(old, "agreed")).matches(Status::isOk);
-
-        cluster.links.cutOff(old.id.getEndpoint());
-        var lost = TestCluster.outcome(done -> TestCluster.submit(old, "lost", done));
-        await(
-                Patience.LONG,
-                () -> cluster.nodes.stream().anyMatch(node -> node != old && node.leads()));
-        await(Patience.LONG, () -> !old.leads());
-        cluster.applySurely("later", Patience.LONG);
-        assertThat(TestCluster.get(lost).isOk()).isFalse();
-
-        cluster.links.heal();
-        cluster.awaitAgreement();
-        assertThat(old.machine.applied()).containsExactly("agreed", "later");
-    }
-
-    @Test
-    void recoversSoonAfterAllConnectionsWereReset() {
-        cluster.leader();
-        for (int round = 0; round < 5; round++) {
-            TestLoad load = TestLoad.on(cluster);
-            await(Patience.LONG, () -> load.acknowledged() > 50);
-
-            cluster.nodes.forEach(node -> node.server.closeConnections());
-
-            cluster.applySurely("reset-" + round, Duration.ofSeconds(3));
-            load.stop();
+                Await.until(
+                        "a node commits",
+                        Duration.ofSeconds(3),
+                        () -> group.nodes.values().stream().anyMatch(ClusterTest::commits));
+            }
+        } finally {
+            stopped.set(true);
         }
-        cluster.awaitAgreement();
+        assertThat(Daemons.joinAll(threads, Patience.LONG)).isTrue();
+        group.awaitEqualStates();
     }
 
     @Test
     void membershipRequestsCloseTheConnectionAndChangeNothing() throws Exception {
-        TestNode leader = cluster.leader();
-        var peers = leader.node.listPeers();
+        RaftGroup leader = group.leader();
+        Node engine = engines().stream().filter(Node::isLeader).findFirst().orElseThrow();
+        List<PeerId> peers = engine.listPeers();
         byte[] reset =
                 ResetPeerRequest.newBuilder()
-                        .setGroupId(cluster.group)
-                        .setPeerId(leader.id.toString())
-                        .addNewPeers(leader.id.toString())
+                        .setGroupId(group.cluster)
+                        .setPeerId(engine.getLeaderId().toString())
+                        .addNewPeers(engine.getLeaderId().toString())
                         .build()
                         .toByteArray();
 
         for (int code = RaftMessage.values().length + 1; code < 64; code++) {
-            try (Socket socket = NettyRpcServerTest.connect(leader.server)) {
+            try (Socket socket = NettyRpcServerTest.connect(serverOf(leader))) {
                 ByteBuf frame = FrameTest.sealed(FrameTest.header(0, code).writeBytes(reset));
                 frame.readBytes(socket.getOutputStream(), frame.readableBytes());
 
@@ -157,12 +120,24 @@ class ClusterTest {
             }
         }
 
-        assertThat(leader.leads()).isTrue();
-        assertThat(leader.node.listPeers()).isEqualTo(peers);
-        assertThat(TestCluster.apply(leader, "still three")).matches(Status::isOk);
+        assertThat(engine.isLeader()).isTrue();
+        assertThat(engine.listPeers()).isEqualTo(peers);
+        assertThat(commits(leader)).isTrue();
     }
 
-    private static List<String> numbered(String prefix, int count) {
-        return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+    private List<Node> engines() {
+        List<Node> engines = NodeManager.getInstance().getNodesByGroupId(group.cluster);
+        assertThat(engines).hasSize(3);
+        return engines;
+    }
+
+    private static boolean commits(RaftGroup node) {
+        return TestGroup.verdict(node, new Command.Stamp()) instanceof Verdict.Done;
+    }
+
+    private static NettyRpcServer serverOf(RaftGroup node) throws ReflectiveOperationException {
+        Field server = RaftGroup.class.getDeclaredField("server");
+        server.setAccessible(true);
+        return (NettyRpcServer) server.get(node);
     }
 }

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.netty.channel.Channel;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.Patience;
 import io.raftlock.server.wire.Sockets;
 
@@ -89,7 +90,7 @@ class CrashDetectorTest {
 
     /** Crashes are reported in order, so an earlier one would come before that of another node. */
     private void assertNoCrashSoFar() throws Exception {
-        PeerId other = new PeerId(TestCluster.freePeer().getEndpoint(), 1);
+        PeerId other = new PeerId("127.0.0.1", new LoopbackPorts().next(), 1);
         Sockets.close(connectionOf(other));
         assertThat(nextCrash()).isEqualTo(other);
     }

@@ -19,6 +19,8 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.Patience;
 import io.raftlock.server.Stopwatch;
 
@@ -220,13 +222,13 @@ class NettyRpcClientTest {
                                 LinkFaults.NONE),
                         300);
         try {
-            TestCluster.await(Patience.LONG, () -> kept.checkConnection(peer));
+            Await.until("connected", Patience.LONG, () -> kept.checkConnection(peer));
             servers.get(0).shutdown();
-            TestCluster.await(Patience.LONG, () -> !kept.checkConnection(peer));
+            Await.until("disconnected", Patience.LONG, () -> !kept.checkConnection(peer));
             NettyRpcServer again = new NettyRpcServer(peer, TransportSecurity.PLAIN);
             servers.add(again);
             assertThat(again.init(null)).isTrue();
-            TestCluster.await(Patience.LONG, () -> kept.checkConnection(peer));
+            Await.until("connected", Patience.LONG, () -> kept.checkConnection(peer));
         } finally {
             kept.shutdown();
         }
@@ -263,17 +265,18 @@ class NettyRpcClientTest {
                 HEARTBEAT,
                 (response, failure) -> loyalLoop.set(Thread.currentThread()),
                 60_000);
-        TestCluster.await(Patience.LONG, () -> loyalLoop.get() != null);
+        Await.until("the first answer", Patience.LONG, () -> loyalLoop.get() != null);
 
         client.invokeAsync(refusing, HEARTBEAT, shared, 60_000);
-        TestCluster.await(Patience.LONG, () -> refusal.equals(stored.get()));
+        Await.until("the refusal is stored", Patience.LONG, () -> refusal.equals(stored.get()));
         client.invokeAsync(loyal, HEARTBEAT, shared, 60_000);
-        TestCluster.await(
+        Await.until(
+                "the second answer arrives",
                 Patience.LONG,
                 () -> !counted.isEmpty() || loyalLoop.get().getState() == Thread.State.WAITING);
         resume.countDown();
 
-        TestCluster.await(Patience.LONG, () -> counted.size() == 2);
+        Await.until("both answers are counted", Patience.LONG, () -> counted.size() == 2);
         assertThat(counted).containsExactly(refusal, APPENDED);
     }
 
@@ -376,7 +379,7 @@ class NettyRpcClientTest {
         Endpoint peer = listen(silent());
         var append = call(peer, APPEND, 60_000);
         var file = call(peer, GET_FILE, 60_000);
-        TestCluster.await(Patience.LONG, () -> servers.get(0).connections() == 1);
+        Await.until("connected", Patience.LONG, () -> servers.get(0).connections() == 1);
 
         servers.get(0).closeConnections();
 
@@ -407,11 +410,11 @@ class NettyRpcClientTest {
         Endpoint peer = listen(answering());
         client.invokeSync(peer, GET_FILE, 60_000);
         servers.get(0).shutdown();
-        TestCluster.await(Patience.LONG, () -> !client.checkConnection(peer));
+        Await.until("disconnected", Patience.LONG, () -> !client.checkConnection(peer));
 
         assertThat(client.checkConnection(peer, true)).isTrue();
 
-        TestCluster.await(Patience.LONG, () -> !client.checkConnection(peer, true));
+        Await.until("reconnecting fails", Patience.LONG, () -> !client.checkConnection(peer, true));
     }
 
     @Test
@@ -433,7 +436,7 @@ class NettyRpcClientTest {
         Endpoint peer = listen(answering());
         client.invokeSync(peer, PING, Patience.LONG.toMillis());
         client.closeConnection(peer);
-        TestCluster.await(Patience.LONG, () -> !client.checkConnection(peer));
+        Await.until("disconnected", Patience.LONG, () -> !client.checkConnection(peer));
 
         assertThat(client.invokeSync(peer, GET_FILE, Patience.LONG.toMillis())).isEqualTo(FILE);
         assertThat(client.checkConnection(peer)).isTrue();
@@ -446,7 +449,7 @@ class NettyRpcClientTest {
         assertThat(client.checkConnection(peer)).isFalse();
         assertThat(client.checkConnection(peer, true)).isFalse();
 
-        TestCluster.await(Patience.LONG, () -> client.checkConnection(peer));
+        Await.until("connected", Patience.LONG, () -> client.checkConnection(peer));
     }
 
     @Test
@@ -467,7 +470,7 @@ class NettyRpcClientTest {
 
     @Test
     void aPeerThatIsDownIsReportedAsNotConnected() throws Exception {
-        Endpoint nobody = TestCluster.freePeer().getEndpoint();
+        Endpoint nobody = new Endpoint("127.0.0.1", new LoopbackPorts().next());
 
         assertThatThrownBy(() -> client.invokeSync(nobody, PING, 1_000))
                 .isInstanceOf(ConnectionFailureException.class);
@@ -606,7 +609,7 @@ class NettyRpcClientTest {
 
         assertThat(get(call(peer, GET_FILE, 5_000)).failure)
                 .hasMessageContaining("APPEND_ENTRIES_RESPONSE");
-        TestCluster.await(Patience.LONG, () -> !client.checkConnection(peer));
+        Await.until("disconnected", Patience.LONG, () -> !client.checkConnection(peer));
     }
 
     @Test
@@ -723,7 +726,10 @@ class NettyRpcClientTest {
 
     private void assertNothingIsOnItsWay(Endpoint peer) {
         SendWindow window = client.callLink(peer).window();
-        TestCluster.await(Patience.LONG, () -> window.calls() == 0 && window.bytes() == 0);
+        Await.until(
+                "the window is empty",
+                Patience.LONG,
+                () -> window.calls() == 0 && window.bytes() == 0);
     }
 
     private static void fillBacklog(ServerSocket server) throws Exception {

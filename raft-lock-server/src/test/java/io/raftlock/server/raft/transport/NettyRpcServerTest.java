@@ -18,6 +18,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.AfterEach;
@@ -235,8 +236,10 @@ class NettyRpcServerTest {
                 send(peer, PING);
                 receive(peer);
             }
-            TestCluster.await(
-                    Patience.LONG, () -> server.connections() == NettyRpcServer.MAX_CONNECTIONS);
+            Await.until(
+                    "all are connected",
+                    Patience.LONG,
+                    () -> server.connections() == NettyRpcServer.MAX_CONNECTIONS);
             Socket last = connect(server);
             sockets.add(last);
 
