@@ -148,10 +148,11 @@ require_benchmarks() {
 
 # Builds the node of a commit, once, and sets baseline_node and baseline_client to its jars.
 # RAFT_LOCK_BASELINES names a folder, by its absolute path, in which checkouts share these builds.
+# The second argument, if any, is the example in the error message.
 require_baseline() {
     local commit tree target clients
     commit=$(git -C "$root" rev-parse --quiet --verify "$1^{commit}") ||
-        failure_code=2 fail "found \"$1\", expected a commit, as in: scripts/${0##*/} HEAD~1"
+        failure_code=2 fail "found \"$1\", expected a commit, as in: scripts/${0##*/} ${2:-HEAD~1}"
     tree=${RAFT_LOCK_BASELINES:-$benchmarks_target/baseline}/$commit
     target=$tree/raft-lock-server/target
     if [[ ! -f $target/.built ]]; then

@@ -3,6 +3,7 @@ package io.raftlock.chaos.checker;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Returned;
 import io.raftlock.chaos.history.Operation;
+import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
 
 /** Each acknowledged grant and release is in the committed log. */
@@ -37,6 +38,9 @@ final class DurabilityCheck extends Check {
             lost("%s was granted token %d, but the log has no such grant", call, findings);
         } else if (evidence.holdsOf(call).stream().noneMatch(own -> own.token() == call.token())) {
             lost("%s was granted token %d, but the log gives it to another call", call, findings);
+        } else if (held.how() == EndReason.CANCELLED && evidence.history().isOverHttp(call)) {
+            // The caller never cancels such a grant, so the leader or another attempt did.
+            lost("%s was granted token %d, but the cluster cancelled that grant", call, findings);
         }
     }
 

@@ -44,6 +44,9 @@ final class FailCheck extends Check {
             if (call.result() == Result.FAIL && call.isAcquire()) {
                 findings.examined();
                 checkOversized(call, evidence, findings);
+                if (evidence.history().isOverHttp(call)) {
+                    checkCancelled(call, evidence, findings);
+                }
                 evidence.holdsOf(call)
                         .forEach(
                                 held -> {
@@ -71,6 +74,17 @@ final class FailCheck extends Check {
                             .formatted(call),
                     call.returnedNanos(),
                     call.call());
+        }
+    }
+
+    /** An HTTP caller never learns of a late grant, so the cluster itself must take it back. */
+    private static void checkCancelled(Operation call, Evidence evidence, Findings findings) {
+        for (LoggedHold held : evidence.holdsOf(call)) {
+            if (held.how() != EndReason.CANCELLED && evidence.ledger().forcesOf(held).isEmpty()) {
+                report(
+                        "%s failed, but its grant with token %d was not cancelled",
+                        call, held, findings);
+            }
         }
     }
 

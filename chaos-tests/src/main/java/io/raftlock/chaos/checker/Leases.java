@@ -41,11 +41,15 @@ final class Leases {
         return until > call.returnedNanos() ? OptionalLong.of(until) : OptionalLong.empty();
     }
 
-    /** Redis clients are never notified, and others for certain only on a healthy connection. */
+    /**
+     * Redis and HTTP clients are never notified, and others for certain only on a healthy
+     * connection.
+     */
     private static boolean wasNotified(
             Operation holder, Operation force, long untilNanos, RunHistory history) {
         long fromNanos = force.invokedNanos() - RECONNECT_NANOS;
         return !holder.isOfRedis()
+                && !history.isOverHttp(holder)
                 && history.faults().stream().noneMatch(each -> each.touches(fromNanos, untilNanos))
                 && history.stalls().within(fromNanos, untilNanos).isZero()
                 && !history.wasOverloaded(fromNanos, untilNanos);

@@ -10,6 +10,8 @@ import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
 import io.raftlock.chaos.ledger.LoggedForce;
+import io.raftlock.chaos.ledger.LoggedHold;
+import io.raftlock.server.format.Formats;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -42,6 +44,9 @@ public record Validity(List<String> reasons) {
         checkProgress(evidence.history(), reasons);
         checkCache(evidence, reasons);
         checkKeys(evidence, reasons);
+        checkHttp(evidence, reasons);
+        checkMinimumHolds(evidence, reasons);
+        checkUpgrade(evidence, reasons);
         checkOperator(evidence, reasons);
         checkHealthReports(evidence, reasons);
         checkProofs(evidence, reasons);
@@ -128,6 +133,35 @@ public record Validity(List<String> reasons) {
             reasons.add("no Redis key was set");
         } else if (hasRedis && (contention.redisBlocked() == 0 || contention.javaBlocked() == 0)) {
             reasons.add("Redis clients and Java clients did not block each other");
+        }
+    }
+
+    private static void checkHttp(Evidence evidence, List<String> reasons) {
+        RunHistory history = evidence.history();
+        long fromNanos = history.beganNanos(Phase.FAULTS).orElse(Long.MAX_VALUE);
+        if (hasWorkload("HTTP_CALLERS", evidence)
+                && history.operations().stream()
+                        .filter(history::isOverHttp)
+                        .noneMatch(call -> call.isGranted() && call.invokedNanos() >= fromNanos)) {
+            reasons.add("no HTTP caller got a lock after the faults began");
+        }
+    }
+
+    private static void checkMinimumHolds(Evidence evidence, List<String> reasons) {
+        if (hasWorkload("MINIMUM_HOLDS", evidence)
+                && evidence.ledger().holds().values().stream()
+                        .flatMap(List::stream)
+                        .noneMatch(LoggedHold::isReservation)) {
+            reasons.add("no hold ended before its minimum hold was over");
+        }
+    }
+
+    private static void checkUpgrade(Evidence evidence, List<String> reasons) {
+        if (evidence.history().faults().stream().anyMatch(fault -> fault.kind().equals("UPGRADE"))
+                && evidence.ledger().format() < Formats.NEWEST) {
+            reasons.add(
+                    "the upgrade did not complete: the log has format "
+                            + evidence.ledger().format());
         }
     }
 

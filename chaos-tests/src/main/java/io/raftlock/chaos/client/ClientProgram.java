@@ -18,6 +18,7 @@ final class ClientProgram {
     private static final Duration CLOSE_BOUND = Duration.ofSeconds(3);
 
     private final Gate gate = new Gate();
+    private final Bursts bursts = Bursts.ofProcess();
     private final AtomicInteger resting = new AtomicInteger();
     private final List<Thread> actors = new ArrayList<>();
     private final ClientSettings settings;
@@ -74,6 +75,7 @@ final class ClientProgram {
                 rest();
             } else {
                 safely(workload::cycle);
+                gate.rest(bursts.pauseNanos(calls.nowNanos()));
             }
         }
         safely(workload::releaseAll);

@@ -106,7 +106,7 @@ final class Holding {
         }
     }
 
-    /** Reports until when nobody else can have had the lock, although the hold was detached. */
+    /** Reports until when nobody else can have had the lock, although the hold has ended. */
     void wasTakenUntil(long nanos) {
         heldAtNanos = nanos;
         believedNoMore(false);

@@ -20,6 +20,8 @@ public enum WorkloadKind {
     LATCH,
     /** Takes several locks together, and detaches holds and takes them up. */
     LOCK_SETS,
+    /** Ends holds before their minimum hold is over. */
+    MINIMUM_HOLDS,
     /** Takes locks again and again that stay with their client, while others ask for them. */
     CACHED_LOCKS,
     /** Threads of two clients want one cached lock, and hand it off within each client. */
@@ -40,6 +42,8 @@ public enum WorkloadKind {
     REDIS_KEYS,
     /** The same with Redisson's RLock, in Sentinel mode. */
     REDISSON,
+    /** The same over the HTTP API, with hang-ups and repeats at other nodes. */
+    HTTP_CALLERS,
     /** Releases those locks by force, and sets quotas on them. */
     OPERATOR,
     /** Acquires and releases each lock once, at the end of a run. */

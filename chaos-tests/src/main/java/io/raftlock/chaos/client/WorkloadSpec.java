@@ -78,6 +78,9 @@ public record WorkloadSpec(
             case RETRIES -> usual(kind, "retry", 3, 2, 1, ttlMillis, 0);
             case IDLE -> usual(kind, "idle", 3, 2, 1, ttlMillis, 0);
             case REDIS_KEYS, REDISSON -> usual(kind, "mutex", 3, 3, 1, ttlMillis, 0);
+            // No operator frees the fourth lock, so a hold that leaks there stays.
+            case HTTP_CALLERS -> usual(kind, "mutex", 4, 3, 1, ttlMillis, 1);
+            case MINIMUM_HOLDS -> usual(kind, "minimum", 2, 3, 1, ttlMillis, 0);
             case OPERATOR ->
                     new WorkloadSpec(kind, "mutex", 3, 2, 1, ttlMillis, 0, 0, FORCES_PER_SECOND);
             case SWEEP -> throw new IllegalArgumentException("a sweep needs the locks of others");

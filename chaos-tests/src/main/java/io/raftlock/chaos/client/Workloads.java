@@ -39,6 +39,8 @@ final class Workloads {
             case IDLE -> new IdleBursts(actor, shared());
             case REDIS_KEYS -> new RedisKeys(actor, nodes);
             case REDISSON -> new RedissonLocks(actor, nodes);
+            case HTTP_CALLERS -> new HttpCallers(actor, nodes);
+            case MINIMUM_HOLDS -> new MinimumHolds(actor, clients);
             case OPERATOR -> new Operator(actor, nodes);
             case SWEEP -> new Sweep(actor, shared());
         };

@@ -64,6 +64,10 @@ public final class ClusterFaults implements Injector {
         return switch (step.kind()) {
             case KILL, CLIENT_KILL -> processes.kill(hit);
             case STOP, CLIENT_STOP -> processes.stop(hit);
+            case UPGRADE -> {
+                victims.forEach(Victim::upgrade);
+                yield processes.stop(hit);
+            }
             case PAUSE -> processes.pause(victims);
             case FREEZE -> processes.freeze(victims);
             case STARVE -> processes.starve(victims, step.amount());

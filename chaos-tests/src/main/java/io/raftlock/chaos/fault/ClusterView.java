@@ -30,6 +30,7 @@ public record ClusterView(List<String> nodes, Optional<String> leader, List<Stri
             case FOLLOWER -> followers(pick, 1).map(some -> new Targets(some, List.of()));
             case MINORITY -> withLeader(pick, (nodes.size() - 1) / 2);
             case MAJORITY -> withLeader(pick, nodes.size() / 2 + 1);
+            case NODE -> Optional.of(new Targets(round(nodes, pick, 1), List.of()));
             case ALL_NODES -> Optional.of(new Targets(nodes, List.of()));
             case CLIENT -> Optional.of(new Targets(List.of(), round(clients, pick, 1)));
             case ALL_CLIENTS -> Optional.of(new Targets(List.of(), clients));

@@ -48,6 +48,7 @@ public final class SupportedFaults {
         return switch (kind) {
             case KILL,
                     STOP,
+                    UPGRADE,
                     PAUSE,
                     CLIENT_KILL,
                     CLIENT_STOP,

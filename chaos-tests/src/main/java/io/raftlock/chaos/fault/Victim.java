@@ -31,6 +31,9 @@ public interface Victim {
 
     void start();
 
+    /** Makes a node run this build from its next start on. Clients always do. */
+    default void upgrade() {}
+
     /**
      * Sets whether the process may exit by itself because of a fault. It is restarted in any case.
      * Clients never exit because of a fault.

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** All events of a run in order of time, with the calls and faults joined from them. Immutable. */
@@ -34,6 +35,7 @@ public final class RunHistory {
     private final Map<Long, List<Event.Believed>> beliefs = new HashMap<>();
     private final List<FaultInterval> faults;
     private final Stalls stalls;
+    private final Set<String> httpClients;
 
     private RunHistory(List<Event> recorded, List<String> known) {
         events = recorded.stream().sorted(Comparator.comparingLong(Event::atNanos)).toList();
@@ -48,6 +50,11 @@ public final class RunHistory {
                                         .add(belief));
         faults = joinFaults();
         stalls = Stalls.of(all(Event.MachineStalled.class).toList());
+        httpClients =
+                all(Event.ClientStarted.class)
+                        .filter(started -> started.workload().equals("HTTP_CALLERS"))
+                        .map(Event.ClientStarted::client)
+                        .collect(Collectors.toSet());
         linkRetries();
     }
 
@@ -123,6 +130,10 @@ public final class RunHistory {
 
     public @Nullable Operation operation(long call) {
         return byCall.get(call);
+    }
+
+    public boolean isOverHttp(Operation call) {
+        return httpClients.contains(call.client());
     }
 
     /** Returns the call that a RETRY repeats: the last one of its actor that is no retry. */

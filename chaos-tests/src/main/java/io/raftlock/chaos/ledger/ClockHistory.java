@@ -32,10 +32,6 @@ final class ClockHistory {
         return size;
     }
 
-    long firstIndex() {
-        return size == 0 ? 0 : indexes[0];
-    }
-
     long lastIndex() {
         return size == 0 ? 0 : indexes[size - 1];
     }

@@ -36,6 +36,7 @@ public final class Ledger {
     private final Deferrals deferrals;
     private final Map<Claim, Long> detachedAt;
     private final long format6At;
+    private final int format;
     private final CachedHolds cached;
     private final List<KeyChange> keyChanges;
     private final long blockedByKeys;
@@ -80,6 +81,7 @@ public final class Ledger {
         deferrals = replay.holds().deferrals();
         detachedAt = replay.holds().detachedAt();
         format6At = replay.holds().format6At();
+        format = replay.format();
         requests = replay.requests();
         replay.holds().holds().stream()
                 .sorted(Comparator.comparingLong(LoggedHold::granted))
@@ -193,9 +195,9 @@ public final class Ledger {
         return clock.size();
     }
 
-    /** Returns the lowest index of all journals, or 0. */
-    public long firstIndex() {
-        return clock.firstIndex();
+    /** Returns the format that the log has reached at its end. */
+    public int format() {
+        return format;
     }
 
     /** Returns the highest index that was replayed, or 0. */

@@ -399,4 +399,8 @@ final class Replay {
     ClockHistory clock() {
         return clock;
     }
+
+    int format() {
+        return state.format();
+    }
 }

@@ -27,7 +27,7 @@ public final class LoopbackNetwork implements Network {
                             Ability.THROTTLE));
 
     private static final List<Integer> PORTS =
-            List.of(RAFT_PORT, CLIENT_PORT, ADMIN_PORT, REDIS_PORT);
+            List.of(RAFT_PORT, CLIENT_PORT, ADMIN_PORT, REDIS_PORT, API_PORT);
     private static final int NETS = 254;
     private static final int TRIES = 20;
 

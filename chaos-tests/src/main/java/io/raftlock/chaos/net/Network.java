@@ -15,6 +15,7 @@ public interface Network extends AutoCloseable {
 
     int ADMIN_PORT = 9200;
     int REDIS_PORT = 9300;
+    int API_PORT = 9400;
 
     /** A kind of thing that a network may be unable to do. */
     enum Ability {

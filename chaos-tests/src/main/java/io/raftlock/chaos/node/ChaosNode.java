@@ -5,6 +5,7 @@ import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.host.DataFolder;
 import io.raftlock.chaos.net.Host;
 import io.raftlock.chaos.net.Network;
+import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.cluster.NodeYaml;
 import io.raftlock.harness.host.ProgramFailedException;
 import io.raftlock.harness.host.Programs;
@@ -44,7 +45,9 @@ public final class ChaosNode implements Victim, AutoCloseable {
     private final NodeSettings settings;
     private final Consumer<Event> events;
     private final DataFolder data;
-    private final ServerProcess process;
+    private final NodeProgram program;
+    private NodeProgram nextProgram;
+    private ServerProcess process;
 
     private int life;
     private boolean isWanted;
@@ -77,13 +80,32 @@ public final class ChaosNode implements Victim, AutoCloseable {
         this.settings = settings;
         this.events = events;
         data = new DataFolder(settings.dataDir(), settings.configFile());
-        process =
-                new ServerProcess(
-                        name(), program.command(host, settings.configFile()), settings.logFile());
-        process.environment().putAll(program.environment());
+        this.program = program;
+        nextProgram = program;
+        process = newProcess();
         Files.createDirectories(settings.folder());
         Files.createDirectories(settings.journals());
         Files.writeString(settings.configFile(), yaml(members));
+    }
+
+    private ServerProcess newProcess() {
+        ServerProcess next =
+                new ServerProcess(
+                        name(),
+                        nextProgram.command(host, settings.configFile()),
+                        settings.logFile());
+        next.environment().putAll(nextProgram.environment());
+        return next;
+    }
+
+    /** Makes the node run an earlier release until it is upgraded. */
+    public void beginWith(Distribution release) {
+        nextProgram = program.withBuild(release);
+    }
+
+    @Override
+    public void upgrade() {
+        nextProgram = program;
     }
 
     private String yaml(List<String> members) {
@@ -142,7 +164,11 @@ public final class ChaosNode implements Victim, AutoCloseable {
     /** Starts the process without waiting for it. */
     @Override
     public void start() {
+        if (isRunning()) {
+            throw new IllegalStateException(name() + " is already running");
+        }
         report();
+        process = newProcess();
         String journal = settings.journal(name(), life + 1).toString();
         process.environment().put(JournalObserver.VARIABLE, journal);
         running.accept(true);
@@ -210,11 +236,6 @@ public final class ChaosNode implements Victim, AutoCloseable {
     /** Suspends the process like {@code kill -STOP}, with all its connections open. */
     public void pause() {
         process.pause();
-    }
-
-    /** Resumes the process like {@code kill -CONT}. */
-    public void resume() {
-        process.resume();
     }
 
     /**

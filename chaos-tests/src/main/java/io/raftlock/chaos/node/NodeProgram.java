@@ -38,6 +38,11 @@ public record NodeProgram(
         return new NodeProgram(JVM_FLAGS, List.of(Distribution.find().jar(), harness()), Map.of());
     }
 
+    /** Returns this program with another build and without patches. */
+    public NodeProgram withBuild(Distribution build) {
+        return new NodeProgram(jvmFlags, List.of(build.jar(), harness()), environment);
+    }
+
     /** Returns this program with the classes in a folder instead of the original ones. */
     public NodeProgram patchedBy(Path folder) {
         return new NodeProgram(

@@ -7,6 +7,7 @@ import io.raftlock.chaos.schedule.FaultKind;
 import io.raftlock.chaos.schedule.HalfWorkingSchedules;
 import io.raftlock.chaos.schedule.Schedule;
 import io.raftlock.chaos.schedule.Schedules;
+import io.raftlock.chaos.schedule.UpgradeSchedules;
 import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.host.Cleanup;
 
@@ -28,6 +29,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -97,6 +99,20 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "FOLDER",
             description = "Directory with the server jar and lib directory of another build.")
     private @Nullable Path server;
+
+    @Option(
+            names = "--upgrade-from",
+            paramLabel = "COMMIT",
+            description =
+                    "Begin with nodes of this commit (0.3.0 or later) or of a directory as for --server, and upgrade them one by one under the faults.")
+    private @Nullable Path upgradeFrom;
+
+    @Option(
+            names = "--load",
+            paramLabel = "PERCENT",
+            description =
+                    "How much of the time the clients of a random run work (default: what suits the number of cores).")
+    private @Nullable Integer loadPercent;
 
     @Option(
             names = "--shrink",
@@ -223,6 +239,18 @@ public final class ChaosCommand implements Callable<Integer> {
         require(
                 !halfWorking || (isRandom && !resets),
                 "--half-working generates its own schedule, so it can only be combined with the options of random runs");
+        require(
+                loadPercent == null || (isRandom && !halfWorking),
+                "--load applies only to random runs without --half-working; a schedule file has its own loadPercent");
+        require(
+                loadPercent == null || (loadPercent > 0 && loadPercent <= Schedule.FULL_LOAD),
+                "--load must be from 1 to 100, but was " + loadPercent);
+        require(
+                upgradeFrom == null || ((isRandom || schedule != null) && !resets && !halfWorking),
+                "--upgrade-from applies only to a plain random run, or to the --schedule of such a run");
+        require(
+                !only.contains(FaultKind.UPGRADE),
+                "--only cannot select UPGRADE; use --upgrade-from");
         require(minutes > 0, "--minutes must be positive, but was " + minutes);
         require(
                 lostDisks == null || lostDisks > 0,
@@ -324,7 +352,9 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     private ChaosRun.Result run(RunOptions options, Capabilities machine) throws IOException {
-        out.printf("seed %d, in %s%n", options.schedule().seed(), options.folder());
+        out.printf(
+                "seed %d, load %d%%, in %s%n",
+                options.schedule().seed(), options.schedule().loadPercent(), options.folder());
         ChaosRun.Result result = ChaosRun.run(options, machine, out);
         out.printf("%s%nto repeat it: scripts/chaos %s%n", result.summary(), options.arguments());
         return result;
@@ -332,9 +362,17 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private Schedule draw(Capabilities machine, Layout layout, long from) {
         Set<FaultKind> kinds = TestBed.possible(layout, machine).kinds();
+        kinds.remove(FaultKind.UPGRADE);
+        if (upgradeFrom != null) {
+            // Without its last old member, the cluster raises its format, and that node cannot
+            // rejoin.
+            kinds.removeIf(FaultKind::changesMembers);
+        }
         if (!only.isEmpty()) {
             kinds.retainAll(only);
-            require(!kinds.isEmpty(), "this machine supports none of these faults: " + only);
+            require(
+                    !kinds.isEmpty(),
+                    "none of these faults is possible on this machine with these options: " + only);
         }
         long millis = Duration.ofMinutes(minutes).toMillis();
         if (halfWorking) {
@@ -342,24 +380,58 @@ public final class ChaosCommand implements Callable<Integer> {
             require(!drawn.steps().isEmpty(), "--half-working uses none of these faults: " + kinds);
             return drawn.withTls(tls != null && tls);
         }
-        List<String> clients =
-                server == null ? Clients.draw(from) : Clients.drawForOtherBuild(from);
+        List<String> clients = drawClients(from);
+        int load =
+                loadPercent == null
+                        ? Clients.loadPercentFor(Runtime.getRuntime().availableProcessors(), nodes)
+                        : loadPercent;
         if (resets) {
             require(
                     kinds.stream().anyMatch(FaultKind::onlyEndsConnections),
                     "--resets needs a kind of fault that only ends connections, but the selected faults are "
                             + kinds);
             return Schedules.drawResets(from, nodes, clients, kinds, millis)
+                    .withLoad(load)
                     .withTls(tls != null && tls);
         }
-        return Schedules.draw(from, nodes, clients, kinds, millis)
+        Schedule faults = Schedules.draw(from, nodes, clients, kinds, millis);
+        return (upgradeFrom == null ? faults : UpgradeSchedules.addTo(faults))
+                .withLoad(load)
                 .withTls(tls == null ? server == null && from % 2 != 0 : tls);
     }
 
+    private List<String> drawClients(long from) {
+        if (server != null) {
+            return Clients.drawForOtherBuild(from);
+        }
+        return upgradeFrom == null ? Clients.draw(from) : Clients.drawForUpgrade(from);
+    }
+
+    private @Nullable Distribution earlierRelease() {
+        if (upgradeFrom == null) {
+            return null;
+        }
+        Optional<Distribution> found = Distribution.in(upgradeFrom.toAbsolutePath());
+        require(
+                found.isPresent(),
+                "--upgrade-from needs a commit or a directory with the server jar and lib, but was "
+                        + upgradeFrom);
+        return found.orElseThrow();
+    }
+
     private RunOptions options(Schedule chosen, Layout layout) {
+        require(
+                upgradeFrom != null || !chosen.upgrades(),
+                "this schedule upgrades its nodes, so it needs --upgrade-from");
         String name = name(chosen.seed());
         return new RunOptions(
-                chosen, layout, sabotage, !unguarded, ChaosRun.defaultFolder().resolve(name));
+                chosen,
+                layout,
+                sabotage,
+                !unguarded,
+                ChaosRun.defaultFolder().resolve(name),
+                PhaseDurations.NORMAL,
+                earlierRelease());
     }
 
     private static String name(long ofSeed) {

@@ -17,6 +17,7 @@ import io.raftlock.chaos.schedule.Schedule;
 import io.raftlock.chaos.schedule.Step;
 import io.raftlock.chaos.store.FencedStore;
 import io.raftlock.chaos.store.StoreDesk;
+import io.raftlock.harness.cluster.Distribution;
 
 import java.io.IOException;
 import java.io.PrintStream;
@@ -126,6 +127,10 @@ public final class ChaosRun {
                                 program(),
                                 store,
                                 recorder)) {
+            Distribution earlier = options.earlierRelease();
+            if (earlier != null) {
+                processes.nodes().values().forEach(node -> node.beginWith(earlier));
+            }
             Watchdog watchdog =
                     new Watchdog(
                             processes.nodes(), processes.watcher(), options.folder(), recorder);
@@ -197,6 +202,7 @@ public final class ChaosRun {
         facts.put("nodes", Integer.toString(options.schedule().nodes()));
         facts.put("clients", String.join(", ", options.schedule().clients()));
         facts.put("TLS and users", options.schedule().tls() ? "yes" : "no");
+        facts.put("load", options.schedule().loadPercent() + "%");
         facts.put("seed", Long.toString(options.schedule().seed()));
         facts.put("sabotage", options.sabotage().isEmpty() ? "none" : options.sabotage());
         facts.put("store", options.guarded() ? "checks tokens" : "accepts any token");

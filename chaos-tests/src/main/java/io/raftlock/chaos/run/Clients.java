@@ -24,9 +24,12 @@ final class Clients {
                     WorkloadKind.FENCED_STORE,
                     WorkloadKind.REDIS_KEYS,
                     WorkloadKind.REDISSON,
+                    WorkloadKind.HTTP_CALLERS,
+                    WorkloadKind.MINIMUM_HOLDS,
                     WorkloadKind.OPERATOR);
 
     private static final int OTHERS = 3;
+    private static final int LOAD_PERCENT_AT_ONE_CORE_PER_NODE = 30;
 
     private Clients() {}
 
@@ -47,8 +50,21 @@ final class Clients {
     /** Draws the programs of a run with nodes of another build, which may lack what they need. */
     static List<String> drawForOtherBuild(long seed) {
         return draw(seed).stream()
-                .filter(name -> !isOfRedis(name) && !name.equals(WorkloadKind.OPERATOR.name()))
+                .filter(name -> !usesGateway(name) && !name.equals(WorkloadKind.OPERATOR.name()))
+                .filter(name -> !name.equals(WorkloadKind.MINIMUM_HOLDS.name()))
                 .toList();
+    }
+
+    /** Draws the programs of a run that begins with nodes of 0.3.0, which refuse Redisson. */
+    static List<String> drawForUpgrade(long seed) {
+        return draw(seed).stream()
+                .filter(name -> !name.equals(WorkloadKind.REDISSON.name()))
+                .toList();
+    }
+
+    /** Returns a load that leaves enough CPU time for nodes to restart and to hold elections. */
+    static int loadPercentFor(int processors, int nodes) {
+        return Math.min(Schedule.FULL_LOAD, LOAD_PERCENT_AT_ONE_CORE_PER_NODE * processors / nodes);
     }
 
     /** Returns how many programs of a run use the Redis port. */
@@ -56,7 +72,11 @@ final class Clients {
         return schedule.clients().stream().filter(Clients::isOfRedis).count();
     }
 
-    static boolean isOfRedis(String name) {
+    static boolean usesGateway(String name) {
+        return isOfRedis(name) || name.equals(WorkloadKind.HTTP_CALLERS.name());
+    }
+
+    private static boolean isOfRedis(String name) {
         return name.equals(WorkloadKind.REDIS_KEYS.name())
                 || name.equals(WorkloadKind.REDISSON.name());
     }
@@ -78,6 +98,8 @@ final class Clients {
                             LATCH,
                             CACHED_LOCKS,
                             HAND_OFF,
+                            HTTP_CALLERS,
+                            MINIMUM_HOLDS,
                             LOCK_SETS ->
                             TTL_MILLIS;
                     case FAIR_QUEUE, MANY_KEYS, HOLDER_READS, RETRIES, OPERATOR, SWEEP ->

@@ -90,6 +90,8 @@ final class Controls {
                     new Control(
                             "control-operator", "A_FORCED_RELEASE_IGNORES_ITS_TOKEN", List.of(28)),
                     new Control("control-operator", "A_QUOTA_REFUSES_ITS_LAST_PLACE", List.of(29)),
+                    new Control("control-minimum", "A_MINIMUM_HOLD_ENDS_EARLY", List.of(11)),
+                    new Control("control-http", "AN_HTTP_CANCEL_MISSES_A_GRANT", List.of(7)),
                     new Control("half-working", "A_STUCK_LEADER_STAYS", List.of(31)),
                     new Control("half-working", "HEALTH_IGNORES_STALLS", List.of(32)));
 

@@ -95,7 +95,7 @@ final class Driver {
         until("each client has had a successful call", START_BOUND, this::allClientsAnswered);
         pass(durations.warmUp());
         begin(Phase.BASELINE);
-        pass(durations.baseline());
+        pass(baseline(schedule, durations));
         begin(Phase.FAULTS);
         injectFaults();
         begin(Phase.RECOVERY);
@@ -358,10 +358,18 @@ final class Driver {
         answeredBefore = answered;
     }
 
+    /** A lighter load needs longer until each kind of call has succeeded. */
+    private static Duration baseline(Schedule schedule, PhaseDurations durations) {
+        return durations
+                .baseline()
+                .multipliedBy(Schedule.FULL_LOAD)
+                .dividedBy(schedule.loadPercent());
+    }
+
     /** Estimates how long a run takes. */
     static Duration expected(Schedule schedule, PhaseDurations durations) {
         return Duration.ofMillis(schedule.lengthMillis())
-                .plus(durations.baseline())
+                .plus(baseline(schedule, durations))
                 .plus(durations.settle())
                 .plusSeconds(25);
     }

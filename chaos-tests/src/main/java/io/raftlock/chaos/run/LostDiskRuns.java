@@ -82,7 +82,7 @@ final class LostDiskRuns {
     private Outcome once(Schedule schedule, Path own) throws IOException {
         long start = System.nanoTime();
         RunOptions options =
-                new RunOptions(schedule, layout, sabotage, true, own, PhaseDurations.SHORT);
+                new RunOptions(schedule, layout, sabotage, true, own, PhaseDurations.SHORT, null);
         ChaosRun.Result result = ChaosRun.run(options, machine, silence());
         long refusals =
                 RunHistory.read(own.resolve(ChaosRun.HISTORY))

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.run;
 
+import io.raftlock.chaos.client.Bursts;
 import io.raftlock.chaos.client.ClientProcess;
 import io.raftlock.chaos.client.ClientSetup;
 import io.raftlock.chaos.client.WorkloadKind;
@@ -93,6 +94,7 @@ final class RunProcesses implements AutoCloseable {
                     names.get(i),
                     Clients.spec(schedule.clients().get(i)),
                     schedule.seed() + i,
+                    schedule.loadPercent(),
                     lives,
                     surroundings);
         }
@@ -135,15 +137,13 @@ final class RunProcesses implements AutoCloseable {
         return Stream.concat(nodeNames(schedule).stream(), clientNames(schedule).stream()).toList();
     }
 
-    /**
-     * Each client is a user. Half of them have a certificate, which the Redis port does not use.
-     */
+    /** Each client is a user. Half of them have a certificate, which a gateway cannot forward. */
     private Secrets createSecrets(Schedule schedule) throws IOException {
         Secrets created = Secrets.create(folder.resolve("tls"), nodeNames(schedule));
         created.addSecret(TestBed.SWEEP);
         List<String> names = clientNames(schedule);
         for (int i = 0; i < names.size(); i++) {
-            if (i % 2 == 0 || Clients.isOfRedis(schedule.clients().get(i))) {
+            if (i % 2 == 0 || Clients.usesGateway(schedule.clients().get(i))) {
                 created.addSecret(names.get(i));
             } else {
                 created.addCertificate(names.get(i));
@@ -249,15 +249,18 @@ final class RunProcesses implements AutoCloseable {
 
     private List<String> configuration(String node, Schedule schedule) {
         List<String> lines = new ArrayList<>();
+        String address = testBed.network().host(node).address();
         if (schedule.steps().stream().anyMatch(step -> step.kind().changesMembers())
                 || schedule.clients().contains(WorkloadKind.OPERATOR.name())
                 || schedule.tls()) {
             lines.add("admin-secret: " + NodeSettings.ADMIN_SECRET);
         }
         if (Clients.countOfRedis(schedule) > 0) {
-            String address = testBed.network().host(node).address();
             lines.add("redis-address: %s:%d".formatted(address, Network.REDIS_PORT));
             lines.add("redis: {advertised-address: '%s:%d'}".formatted(node, Network.REDIS_PORT));
+        }
+        if (schedule.clients().contains(WorkloadKind.HTTP_CALLERS.name())) {
+            lines.add("api-address: %s:%d".formatted(address, Network.API_PORT));
         }
         secrets.ifPresent(each -> lines.add(each.configuration(node)));
         return lines;
@@ -267,12 +270,14 @@ final class RunProcesses implements AutoCloseable {
             String name,
             WorkloadSpec workload,
             long seed,
+            int loadPercent,
             AtomicLong lives,
             ClientProcess.Surroundings surroundings) {
         Optional<ClockShim> clock = clock(name);
         ClientProcess client =
                 new ClientProcess(
-                        hostOfUser(name),
+                        hostOfUser(name)
+                                .withVariable(Bursts.VARIABLE, Integer.toString(loadPercent)),
                         setup(name, workload, seed, clock),
                         lives::incrementAndGet,
                         surroundings);

@@ -137,6 +137,20 @@ public final class Sabotage {
                                                     "answers.keptAlive(connection, frame, request)));",
                                                     "answers.keptAlive(connection, frame, request))).alive();")))),
                     Map.entry(
+                            "A_MINIMUM_HOLD_ENDS_EARLY",
+                            List.of(
+                                    new SourceChange(
+                                            "lock/Grant",
+                                            "sinceMillis + minHoldMillis",
+                                            "sinceMillis + minHoldMillis / 2"))),
+                    Map.entry(
+                            "AN_HTTP_CANCEL_MISSES_A_GRANT",
+                            List.of(
+                                    new SourceChange(
+                                            "api/Cancellation",
+                                            ".filter(each -> isLive(each, keptAlive))",
+                                            ".filter(each -> false)"))),
+                    Map.entry(
                             "A_STUCK_LEADER_STAYS",
                             List.of(
                                     new SourceChange(

@@ -61,6 +61,13 @@ public record Totals(
                 history.operations().stream().filter(Operation::isOfRedis).count());
         counts.put("Redis acquires blocked by a Java client", contention.redisBlocked());
         counts.put("Java acquires blocked by a key", contention.javaBlocked());
+        counts.put("HTTP calls", history.operations().stream().filter(history::isOverHttp).count());
+        counts.put(
+                "minimum holds",
+                evidence.ledger().holds().values().stream()
+                        .flatMap(List::stream)
+                        .filter(hold -> hold.claim().lock().terms().minHoldMillis() > 0)
+                        .count());
         List<LoggedForce> forces = evidence.ledger().forces();
         long withGrace = forces.stream().filter(force -> force.graceMillis() > 0).count();
         counts.put("forced releases with grace", withGrace);

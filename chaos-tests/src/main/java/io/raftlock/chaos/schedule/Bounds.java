@@ -73,7 +73,7 @@ public final class Bounds {
         return switch (step.role()) {
             case MAJORITY -> START_MILLIS * (nodes / 2 + 1L);
             case ALL_NODES -> (long) START_MILLIS * nodes;
-            case LEADER, FOLLOWER, MINORITY, CLIENT, ALL_CLIENTS, EVERYBODY -> 0;
+            case LEADER, FOLLOWER, NODE, MINORITY, CLIENT, ALL_CLIENTS, EVERYBODY -> 0;
         };
     }
 

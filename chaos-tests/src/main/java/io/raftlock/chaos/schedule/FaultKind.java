@@ -22,6 +22,8 @@ public enum FaultKind {
     KILL(FaultCategory.KILL, 5_000, LEADER, FOLLOWER, MINORITY, MAJORITY, ALL_NODES),
     /** Stopped regularly, so that a leader transfers its leadership, and restarted at the end. */
     STOP(FaultCategory.KILL, 5_000, LEADER, FOLLOWER),
+    /** The same, but a node of an earlier release runs this build from then on. */
+    UPGRADE(FaultCategory.KILL, 5_000, Role.NODE),
     /** Suspended by SIGSTOP. */
     PAUSE(FaultCategory.PAUSE, 5_000, LEADER, FOLLOWER, MINORITY, CLIENT, ALL_CLIENTS),
     /** Suspended by the cgroup freezer. */
@@ -172,6 +174,7 @@ public enum FaultKind {
     public boolean startsNodes() {
         return this == KILL
                 || this == STOP
+                || this == UPGRADE
                 || this == CLOCK_EPOCH
                 || this == POWER_CUT
                 || losesData();

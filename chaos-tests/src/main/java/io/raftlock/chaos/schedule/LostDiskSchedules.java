@@ -13,8 +13,12 @@ import java.util.Random;
 public final class LostDiskSchedules {
     private static final int NODES = 3;
 
-    /** Clients that compete for the same locks, one of which is held for long. */
-    private static final List<String> CLIENTS = List.of("FENCED_MUTEX", "FENCED_MUTEX");
+    /**
+     * Clients that compete for the same locks, one of which is held for long, and one that keeps
+     * writing entries while they wait.
+     */
+    private static final List<String> CLIENTS =
+            List.of("FENCED_MUTEX", "FENCED_MUTEX", "MANY_KEYS");
 
     private static final int ALONE_MILLIS = 1_500;
 

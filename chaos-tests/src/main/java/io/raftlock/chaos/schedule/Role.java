@@ -8,6 +8,8 @@ public enum Role {
     MINORITY,
     /** The smallest majority that includes the leader. */
     MAJORITY,
+    /** The node at the index that the step picks, whatever its role. */
+    NODE,
     ALL_NODES,
     /** One client's process. */
     CLIENT,

@@ -19,6 +19,7 @@ import java.util.Set;
  * @param clients names of the workloads, one for each client process
  * @param steadyLeader whether any election from the first fault on is a violation
  * @param tls whether all ports use TLS, and each client is a user
+ * @param loadPercent how much of the time the clients work; all of it if a file omits this
  */
 public record Schedule(
         long seed,
@@ -26,28 +27,46 @@ public record Schedule(
         List<String> clients,
         List<Step> steps,
         boolean steadyLeader,
-        boolean tls) {
+        boolean tls,
+        int loadPercent) {
+    public static final int FULL_LOAD = 100;
+
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
     public Schedule {
         clients = List.copyOf(clients);
         steps = List.copyOf(steps);
+        if (loadPercent < 0 || loadPercent > FULL_LOAD) {
+            throw new IllegalArgumentException(
+                    "loadPercent must be from 1 to 100, but was " + loadPercent);
+        }
+        loadPercent = loadPercent == 0 ? FULL_LOAD : loadPercent;
     }
 
     /** Creates a schedule under which leaders may change. */
     public Schedule(long seed, int nodes, List<String> clients, List<Step> steps) {
-        this(seed, nodes, clients, steps, false, false);
+        this(seed, nodes, clients, steps, false, false, FULL_LOAD);
     }
 
     /** Returns this schedule with other steps. */
     public Schedule with(List<Step> others) {
-        return new Schedule(seed, nodes, clients, others, steadyLeader, tls);
+        return new Schedule(seed, nodes, clients, others, steadyLeader, tls, loadPercent);
     }
 
     /** Returns this schedule with or without TLS and users. */
     public Schedule withTls(boolean isOn) {
-        return new Schedule(seed, nodes, clients, steps, steadyLeader, isOn);
+        return new Schedule(seed, nodes, clients, steps, steadyLeader, isOn, loadPercent);
+    }
+
+    /** Returns this schedule with another load. */
+    public Schedule withLoad(int percent) {
+        return new Schedule(seed, nodes, clients, steps, steadyLeader, tls, percent);
+    }
+
+    /** Whether the run must begin with nodes of an earlier release. */
+    public boolean upgrades() {
+        return steps.stream().anyMatch(step -> step.kind() == FaultKind.UPGRADE);
     }
 
     /** Returns this schedule with only certain kinds of faults, at unchanged times. */

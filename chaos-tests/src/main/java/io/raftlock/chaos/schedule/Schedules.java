@@ -23,6 +23,9 @@ public final class Schedules {
     private static final int OVERLAP_PERCENT = 25;
     private static final int RESET_GAP_MILLIS = 700;
 
+    /** High enough to select each client of a random run. */
+    private static final int MAX_PICK = 11;
+
     /** By then the cluster has been asked to replace or to remove a member. */
     private static final int NEW_MEMBER_MILLIS = 3_000;
 
@@ -67,7 +70,7 @@ public final class Schedules {
                                         + random.nextInt(RESET_GAP_MILLIS);
                     }
                 });
-        return new Schedule(seed, nodes, clients, steps, true, false);
+        return new Schedule(seed, nodes, clients, steps, true, false, Schedule.FULL_LOAD);
     }
 
     private static void fill(
@@ -155,7 +158,7 @@ public final class Schedules {
                                                 Arbitraries.of(kind.roles()),
                                                 holds(kind),
                                                 amounts(kind),
-                                                Arbitraries.integers().between(0, 9))
+                                                Arbitraries.integers().between(0, MAX_PICK))
                                         .as(
                                                 (role, hold, amount, pick) ->
                                                         new Step(
@@ -181,6 +184,7 @@ public final class Schedules {
             case SNAPSHOT_INSTALL -> Arbitraries.integers().between(17_000, 19_000);
             case KILL,
                     STOP,
+                    UPGRADE,
                     POWER_CUT,
                     SYNC_ERROR,
                     DISK_FULL,
@@ -231,6 +235,7 @@ public final class Schedules {
             case SLOW_APPLY -> Arbitraries.integers().between(500, 1_500);
             case KILL,
                     STOP,
+                    UPGRADE,
                     PAUSE,
                     FREEZE,
                     ISOLATE,

@@ -28,7 +28,6 @@ import java.util.List;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /** How a process connects to the nodes: with TLS and as a user, or with neither. Immutable. */
@@ -48,14 +47,14 @@ public final class Security {
     private final @Nullable Login login;
     private final @Nullable TlsClient tls;
     private final @Nullable TrustManagerFactory trust;
-    private final @Nullable SSLSocketFactory sockets;
+    private final @Nullable SSLContext sslContext;
 
     private Security() {
         files = null;
         login = null;
         tls = null;
         trust = null;
-        sockets = null;
+        sslContext = null;
     }
 
     private Security(Path files) {
@@ -70,7 +69,7 @@ public final class Security {
                                 ? Identity.read(certificate, with(files, KEY))
                                 : null);
         trust = trusting(ca.get(0));
-        sockets = socketsOf(trust);
+        sslContext = contextOf(trust);
     }
 
     /** Returns what {@link Secrets#securing} has set for this process. */
@@ -106,11 +105,11 @@ public final class Security {
         }
     }
 
-    private static SSLSocketFactory socketsOf(TrustManagerFactory trust) {
+    private static SSLContext contextOf(TrustManagerFactory trust) {
         try {
             SSLContext context = SSLContext.getInstance(TlsClient.PROTOCOL);
             context.init(null, trust.getTrustManagers(), null);
-            return context.getSocketFactory();
+            return context;
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException("every JDK has TLS 1.3", impossible);
         }
@@ -136,6 +135,11 @@ public final class Security {
         return trust;
     }
 
+    /** Returns null in a run without TLS. */
+    public @Nullable SSLContext sslContext() {
+        return sslContext;
+    }
+
     /** Returns a builder of the product's client, with TLS and credentials set. */
     public RaftLockClient.Builder clientBuilder() {
         RaftLockClient.Builder builder = RaftLockClient.builder();
@@ -151,17 +155,19 @@ public final class Security {
     /**
      * Opens a connection of the plain protocol.
      *
-     * @param version of the protocol; a user with a secret speaks the newest, as the first has no
-     *     login
+     * @param version the highest one to offer; a user with a secret offers the newest, as the first
+     *     has no login
      */
     public NodeConnection connect(String endpoint, Duration bound, int version) throws IOException {
-        int spoken = login == null ? version : ProtocolLimits.NEWEST_VERSION;
-        return NodeConnection.open(endpoint, bound, new Request.Hello(spoken, spoken, login), tls);
+        int offered = login == null ? version : ProtocolLimits.NEWEST_VERSION;
+        return NodeConnection.open(
+                endpoint, bound, new Request.Hello(ProtocolLimits.VERSION, offered, login), tls);
     }
 
     /** Opens a socket, and completes the TLS handshake if the run has TLS. */
     public Socket openSocket(String host, int port, Duration bound) throws IOException {
-        Socket socket = sockets == null ? new Socket() : sockets.createSocket();
+        Socket socket =
+                sslContext == null ? new Socket() : sslContext.getSocketFactory().createSocket();
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout((int) bound.toMillis());

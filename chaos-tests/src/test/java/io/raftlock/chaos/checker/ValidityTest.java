@@ -2,6 +2,7 @@ package io.raftlock.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Phase;
 import io.raftlock.chaos.history.Event.Result;
@@ -114,5 +115,18 @@ class ValidityTest {
         goodRun();
         run.seen("n1", "LEADER", 1, run.log().index() + 5, "x", 320);
         assertThat(reasons(CheckSettings.DEFAULT)).hasSize(2);
+    }
+
+    @Test
+    void idleHttpCallersIdleMinimumHoldsAndAnIncompleteUpgradeMakeItInvalid() {
+        goodRun();
+        run.event(new Event.ClientStarted(0, "c2", "B", "HTTP_CALLERS", 2));
+        run.event(new Event.ClientStarted(0, "c3", "C", "MINIMUM_HOLDS", 3));
+        run.fault(1, "UPGRADE", "n2", 140, 150, "stopped");
+        assertThat(reasons(CheckSettings.DEFAULT))
+                .hasSize(3)
+                .anyMatch(reason -> reason.contains("HTTP"))
+                .anyMatch(reason -> reason.contains("minimum hold"))
+                .anyMatch(reason -> reason.contains("upgrade"));
     }
 }

@@ -92,7 +92,12 @@ class ClientProcessIT {
         left.remove(WorkloadKind.SWEEP);
         // These need the configuration of a full run.
         left.removeAll(
-                List.of(WorkloadKind.REDIS_KEYS, WorkloadKind.REDISSON, WorkloadKind.OPERATOR));
+                List.of(
+                        WorkloadKind.REDIS_KEYS,
+                        WorkloadKind.REDISSON,
+                        WorkloadKind.HTTP_CALLERS,
+                        WorkloadKind.OPERATOR));
+        int workloads = left.size();
         while (!left.isEmpty()) {
             List<WorkloadKind> now = left.subList(0, Math.min(AT_ONCE, left.size()));
             List<ClientProcess> running =
@@ -107,7 +112,7 @@ class ClientProcessIT {
         sweepTheirLocks();
         clients.forEach(client -> assertThat(client.errors()).doesNotContain("Exception"));
         assertThat(notes()).extracting(Event.Noted::kind).containsOnly("reads", WorkloadSpec.SWEPT);
-        assertThat(ofType(Event.ClientEnded.class)).hasSize(WorkloadKind.values().length - 2);
+        assertThat(ofType(Event.ClientEnded.class)).hasSize(workloads + 1);
         checkCallsAndTokens();
         assertThat(ofType(Event.Invoked.class))
                 .anyMatch(each -> each.action() == Action.ASYNC_RELEASE);
@@ -243,11 +248,12 @@ class ClientProcessIT {
             case HAND_OFF -> mutexActionsAnd(Action.HAND_OFF_LOCK, Action.CACHED_RELEASE);
             case LATCH -> EnumSet.of(Action.COUNT_DOWN, Action.AWAIT);
             case FAIR_QUEUE -> EnumSet.of(Action.LOCK, Action.TIMED_LOCK, Action.RELEASE);
-            case SESSIONS -> EnumSet.of(Action.TRY_LOCK, Action.TIMED_LOCK, Action.RELEASE);
+            case SESSIONS, MINIMUM_HOLDS ->
+                    EnumSet.of(Action.TRY_LOCK, Action.TIMED_LOCK, Action.RELEASE);
             case MANY_KEYS, STEADY, SWEEP -> EnumSet.of(Action.TRY_LOCK, Action.RELEASE);
             case HOLDER_READS -> EnumSet.of(Action.TIMED_LOCK, Action.RELEASE);
             case RETRIES -> EnumSet.of(Action.TRY_LOCK, Action.RETRY, Action.RELEASE);
-            case REDIS_KEYS, REDISSON, OPERATOR ->
+            case REDIS_KEYS, REDISSON, HTTP_CALLERS, OPERATOR ->
                     throw new IllegalArgumentException("this cluster cannot serve " + kind);
         };
     }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.RunHistory;
+import io.raftlock.chaos.schedule.FaultKind;
+import io.raftlock.chaos.schedule.Role;
+import io.raftlock.chaos.schedule.Schedule;
+import io.raftlock.chaos.schedule.Step;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +62,26 @@ class NodeComplaintsTest {
         assertThat(found("n1", "00:00:26.000")).hasSize(1);
         assertThat(found("n1", "00:00:35.000")).hasSize(1);
         assertThat(found("n2", "00:00:15.000")).hasSize(1);
+    }
+
+    @Test
+    void anErrorWhileTheDiskFailsAndAStrobeSetsTheClockBackHasAReason() throws IOException {
+        Step strobe = Step.of(0, FaultKind.WALL_STROBE, Role.LEADER, 1).amount(10_000);
+        Event clocks =
+                new Event.Noted(
+                        0, "clocks", "machine", Long.toString(START.getEpochSecond() * SECOND));
+        Path log =
+                Files.writeString(
+                        folder.resolve("log"),
+                        "2026-01-01T00:00:05.000Z ERROR NodeImpl - it went wrong\n");
+
+        NodeComplaints complaints =
+                NodeComplaints.in(
+                        history.with(List.of(clocks)),
+                        new Schedule(1, 3, List.of(), List.of(strobe)));
+
+        assertThat(complaints.of("n1", log)).isEmpty();
+        assertThat(complaints.of("n2", log)).hasSize(1);
     }
 
     @Test

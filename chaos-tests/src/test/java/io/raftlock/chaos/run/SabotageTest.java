@@ -68,8 +68,8 @@ class SabotageTest {
     void clientsThatCompeteAreInEveryRunAndTheOthersInSome() {
         assertThat(Clients.draw(1))
                 .startsWith("FENCED_MUTEX", "FENCED_MUTEX")
-                .contains("REDIS_KEYS", "REDISSON", "OPERATOR")
-                .hasSize(10);
+                .contains("REDIS_KEYS", "REDISSON", "OPERATOR", "HTTP_CALLERS", "MINIMUM_HOLDS")
+                .hasSize(12);
         List<String> drawn =
                 java.util.stream.LongStream.range(0, 50)
                         .boxed()

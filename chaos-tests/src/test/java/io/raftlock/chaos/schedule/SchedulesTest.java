@@ -86,6 +86,30 @@ class SchedulesTest {
     }
 
     @Test
+    void anUpgradeReachesEachNodeOnceAndMovesNoOtherStep() {
+        Set<FaultKind> upgrade = EnumSet.of(FaultKind.UPGRADE);
+        Set<FaultKind> others = EnumSet.complementOf(EnumSet.of(FaultKind.UPGRADE));
+        Schedule faults = drawn(4).only(others);
+        int interval = (int) faults.lengthMillis() / 5;
+
+        Schedule both = UpgradeSchedules.addTo(faults);
+
+        assertThat(both.only(others)).isEqualTo(faults);
+        List<Step> upgrades = both.only(upgrade).steps();
+        assertThat(upgrades).extracting(Step::pick).containsExactly(0, 1, 2, 3, 4);
+        assertThat(upgrades)
+                .extracting(Step::afterMillis)
+                .containsExactly(0, interval, interval, interval, interval);
+    }
+
+    @Test
+    void aFileKeepsItsLoadAndHasTheFullLoadWithoutOne() throws IOException {
+        assertThat(Schedule.parse(drawn(1).withLoad(20).only(ALL).json()).loadPercent())
+                .isEqualTo(20);
+        assertThat(Schedule.parse("{\"clients\": [], \"steps\": []}").loadPercent()).isEqualTo(100);
+    }
+
+    @Test
     void twoDisksAreNotBrokenAtOnce() {
         assertOneAtATime(FaultKind::isOfDisks);
     }

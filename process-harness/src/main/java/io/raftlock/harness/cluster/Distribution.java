@@ -43,10 +43,15 @@ public record Distribution(Path jar) {
 
     /** Finds the jar that the build has made; empty if there is none. */
     public static Optional<Distribution> findIfBuilt() {
-        if (!Files.isDirectory(folder().resolve("lib"))) {
+        return in(folder());
+    }
+
+    /** Finds the jar of a build in a directory; empty if there is none. */
+    public static Optional<Distribution> in(Path folder) {
+        if (!Files.isDirectory(folder.resolve("lib"))) {
             return Optional.empty();
         }
-        try (Stream<Path> files = Files.list(folder())) {
+        try (Stream<Path> files = Files.list(folder)) {
             return files.filter(file -> JAR.matcher(file.getFileName().toString()).matches())
                     // A build leaves the jars of earlier versions behind.
                     .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
