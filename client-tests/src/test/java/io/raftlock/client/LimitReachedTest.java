@@ -9,6 +9,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,5 +51,50 @@ class LimitReachedTest extends SimulatedClient {
         assertCommandRefused();
         cluster.answersInstead = request -> null;
         assertThat(grant().isHeld()).isTrue();
+    }
+
+    @Test
+    void aClientThatIsRefusedASessionDisconnectsUntilItsNextCall() {
+        refuse(Request.OpenSession.class);
+        assertAcquireRefusedWithin(Duration.ofSeconds(2));
+        assertThat(cluster.connections()).isZero();
+        cluster.connects.clear();
+
+        loop.advance(Duration.ofMinutes(1));
+
+        assertThat(cluster.connects).isEmpty();
+        cluster.answersInstead = request -> null;
+        assertThat(grant().isHeld()).isTrue();
+    }
+
+    @Test
+    void aRefusedClientAlsoDisconnectsAfterAnOutage() {
+        refuse(Request.OpenSession.class);
+        assertAcquireRefusedWithin(Duration.ofMillis(50));
+        cluster.killAll();
+        loop.advance(Duration.ofSeconds(5));
+
+        cluster.restart(0);
+        cluster.elect(0);
+        loop.advance(Duration.ofSeconds(30));
+
+        assertThat(cluster.count(Request.Describe.class)).isPositive();
+        assertThat(cluster.connections()).isZero();
+    }
+
+    @Test
+    void aRefusedClientThatTriesAgainKeepsItsConnection() {
+        refuse(Request.OpenSession.class);
+        assertAcquireRefusedWithin(Duration.ofMillis(600));
+        cluster.connects.clear();
+        assertAcquireRefusedWithin(Duration.ofMillis(600));
+        assertThat(cluster.connections()).isOne();
+        assertThat(cluster.connects).isEmpty();
+        cluster.answersInstead = request -> null;
+        LockGrant held = grant();
+
+        loop.advance(Duration.ofMinutes(1));
+
+        assertThat(held.isHeld()).isTrue();
     }
 }

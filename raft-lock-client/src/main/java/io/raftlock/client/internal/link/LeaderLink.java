@@ -282,6 +282,11 @@ public final class LeaderLink {
     public void close() {
         closed = true;
         gate.close();
+        stop();
+    }
+
+    /** Drops all connections until the next {@link #connect}, without notifying the owner. */
+    public void stop() {
         endPause();
         if (currentAttempt != null) {
             currentAttempt.end();

@@ -126,6 +126,10 @@ public final class DescribeCalls {
         openQueries.remove(call);
     }
 
+    public boolean isIdle() {
+        return openQueries.isEmpty();
+    }
+
     /** Sends all open queries on the new connection. */
     public void linkUp() {
         List.copyOf(openQueries).forEach(call -> runOrFail(call, () -> send(call)));

@@ -98,6 +98,10 @@ final class SessionCloser {
         }
     }
 
+    boolean isIdle() {
+        return sessionsToClose.isEmpty();
+    }
+
     void linkUp() {
         sessionsToClose.keySet().forEach(this::send);
     }

@@ -3,6 +3,7 @@ package io.raftlock.client.internal.session;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.SessionState;
 import io.raftlock.client.internal.base.ClientLog;
+import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.ClientSettings;
@@ -35,6 +36,9 @@ public final class SessionKeeper
         implements LeaderLink.Owner, ClientSession.Keeper, SessionOpener.Listener {
     private static final ClientLog LOG = new ClientLog(SessionKeeper.class);
 
+    /** How long a client that was refused a session stays connected, in case it tries again. */
+    private static final long REFUSED_LINGER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final ClientContext context;
     private final SupervisedLoop loop;
     private final SupervisedTransport transport;
@@ -51,6 +55,7 @@ public final class SessionKeeper
     private volatile @Nullable ClientSession session;
     private volatile boolean closed;
     private volatile boolean hasLostSession;
+    private Loop.Timer lingerTimer = Loop.Timer.NONE;
 
     /** The highest request number of all earlier sessions. */
     private long lastUsedNumber;
@@ -257,6 +262,7 @@ public final class SessionKeeper
         ClientSession newSession =
                 new ClientSession(context, link, lastUsedNumber, asyncReleases, this);
         session = newSession;
+        lingerTimer.cancel();
         owner.unserved();
         connectionWatch.serviceInterrupted();
         if (link.isUp()) {
@@ -346,6 +352,23 @@ public final class SessionKeeper
         current.end(LossReason.SESSION_EXPIRED, "", () -> Errors.sessionRefused(refused))
                 .unsent()
                 .forEach(call -> call.fail(() -> Errors.sessionRefused(refused)));
+        lingerTimer = loop.schedule(this::disconnectIfUnused, REFUSED_LINGER_NANOS);
+    }
+
+    /**
+     * Disconnects until the next call. Otherwise, leaked clients would fill the leader's port
+     * despite their quota, and keep holders from reconnecting.
+     */
+    private void disconnectIfUnused() {
+        if (session != null || closed) {
+            return;
+        }
+        if (link.isUp() && closer.isIdle() && describeCalls.isIdle()) {
+            link.stop();
+            context.metrics().connected(false);
+        } else {
+            lingerTimer = loop.schedule(this::disconnectIfUnused, REFUSED_LINGER_NANOS);
+        }
     }
 
     @Override
