@@ -386,7 +386,7 @@ final class Upstream implements LeaderSession.Owner {
         // replicated state, so rewording it there would make releases disagree.
         String message =
                 refused.message()
-                        .replace(", or raise redis.max-ttl", " (redis.max-ttl cannot exceed 24h)");
+                        .replace("raise redis.max-ttl", "raise redis.max-ttl if it is below 24h");
         return new Refusal(
                 (refused.code() == ErrorCode.DENIED ? "NOPERM " : Refusal.POLICY) + message);
     }

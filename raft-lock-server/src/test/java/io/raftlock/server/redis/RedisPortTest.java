@@ -151,7 +151,7 @@ class RedisPortTest {
                     SETNX k v                       | redis.allow-no-expiry
                     SET k v NX EX 86401             | REFUSED an expiry of
                     SET k v NX EXAT 1               | REFUSED SET takes
-                    RAFTLOCK.ACQUIRE k v 86400001 9 | extend it (redis.max-ttl cannot exceed 24h)
+                    RAFTLOCK.ACQUIRE k v 86400001 9 | or raise redis.max-ttl if it is below 24h
                     DEL 1 2 3 4 5 6 7 8 k           | REFUSED a command or script may use at most 8
                     EVALSHA 0123 0                  | NOSCRIPT
                     HELLO 4                         | NOPROTO
