@@ -129,7 +129,8 @@ public final class Main {
         program.registerConverter(String.class, Arguments::name)
                 .registerConverter(Path.class, Arguments::path)
                 .setExecutionStrategy(Main::execute)
-                .setExecutionExceptionHandler(Main::reportFailure)
+                .setExecutionExceptionHandler(
+                        (failure, command, parsed) -> reportFailure(failure, command.getErr()))
                 .setParameterExceptionHandler(Main::reportUsageError)
                 // In "run x -- curl -d @file", @file is an argument for curl, so picocli must not
                 // expand it.
@@ -204,18 +205,18 @@ public final class Main {
         return ExitCode.CANNOT_START;
     }
 
-    private static int reportFailure(
-            Exception failure, CommandLine command, ParseResult parseResult) {
+    /** Prints the failure of a command, and returns the exit code. */
+    static int reportFailure(Exception failure, PrintWriter err) {
         if (failure instanceof ConfigException) {
-            command.getErr().println("raft-lock: " + failure.getMessage());
+            err.println("raft-lock: " + failure.getMessage());
             return ExitCode.CANNOT_START;
         }
         if (failure instanceof CommandException commandFailure) {
-            command.getErr().println("raft-lock: " + printable(commandFailure.getMessage()));
+            err.println("raft-lock: " + printable(commandFailure.getMessage()));
             return commandFailure.exitCode();
         }
-        command.getErr().println("raft-lock: internal error");
-        failure.printStackTrace(command.getErr());
+        err.println("raft-lock: internal error");
+        failure.printStackTrace(err);
         return ExitCode.FATAL;
     }
 

@@ -26,6 +26,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -145,26 +147,34 @@ final class RunCommand implements Callable<Integer> {
         validateOptions(commandLine.getParseResult().originalArgs());
         try (JobControl control = JobControl.open();
                 ReportWriter err = new ReportWriter(commandLine.getErr())) {
-            // If the arguments cannot be passed on as raw bytes, they must be valid text.
-            if (!control.keepsArguments()) {
-                command.forEach(RunCommand::requireDecoded);
-            }
-            RunListener report = new RunReport(name, isJson, isQuiet, err);
-            int exitCode = run(Objects.requireNonNull(cluster), control, report);
+            int exitCode = runAndReport(control, err);
             err.drain(control);
             return exitCode;
-        } catch (LockRefusedException refused) {
-            throw new CommandException(ExitCode.CANNOT_START, explain(refused));
-        } catch (IllegalArgumentException invalid) {
-            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(invalid.getMessage()));
-        } catch (LockException unavailable) {
-            throw new CommandException(
-                    ExitCode.UNAVAILABLE, "the command was not run: " + unavailable.getMessage());
         } catch (IOException failure) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "cannot run a command (%s): this requires Linux, with bash and setsid on the PATH"
                             .formatted(failure.getMessage()));
+        }
+    }
+
+    /** Reports failures like events, so that a signal still ends a run whose output is blocked. */
+    private int runAndReport(JobControl control, ReportWriter err)
+            throws IOException, InterruptedException {
+        try {
+            // If the arguments cannot be passed on as raw bytes, they must be valid text.
+            if (!control.keepsArguments()) {
+                command.forEach(RunCommand::requireDecoded);
+            }
+            return run(
+                    Objects.requireNonNull(cluster),
+                    control,
+                    new RunReport(name, isJson, isQuiet, err));
+        } catch (RuntimeException failure) {
+            StringWriter text = new StringWriter();
+            int exitCode = Main.reportFailure(failure, new PrintWriter(text));
+            err.println(text.toString().stripTrailing());
+            return exitCode;
         }
     }
 
@@ -181,6 +191,13 @@ final class RunCommand implements Callable<Integer> {
             clusterOptions.checkEncryption(client);
             return new LockedRun(lockToAcquire, ttl, conflictCode, control, report)
                     .run(command, isNonblocking ? Duration.ZERO : wait);
+        } catch (LockRefusedException refused) {
+            throw new CommandException(ExitCode.CANNOT_START, explain(refused));
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(invalid.getMessage()));
+        } catch (LockException unavailable) {
+            throw new CommandException(
+                    ExitCode.UNAVAILABLE, "the command was not run: " + unavailable.getMessage());
         }
     }
 

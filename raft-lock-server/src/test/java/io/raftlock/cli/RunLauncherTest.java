@@ -20,12 +20,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** {@code run} as users start it: through {@code scripts/raft-lock}. */
 class RunLauncherTest {
@@ -315,5 +317,42 @@ class RunLauncherTest {
         Programs.signal(run.pid(), "TERM");
 
         assertThat(exitCode(run)).isEqualTo(7);
+    }
+
+    @Test
+    void aSignalEndsARunThatCannotPrintItsError() throws Exception {
+        assertThat(other.lock("a-mutex").tryLock()).isTrue();
+        Process run =
+                installed
+                        .shell(
+                                "dd if=/dev/zero of=/dev/fd/3 bs=1 oflag=nonblock 3>&2 2>/dev/null || true; exec setsid raft-lock run a-mutex --permits 2 -- true")
+                        .redirectErrorStream(false)
+                        .redirectError(ProcessBuilder.Redirect.PIPE)
+                        .start();
+        started.add(run.toHandle());
+        Await.until(
+                "the blocked error",
+                Patience.LONG,
+                () -> run.descendants().anyMatch(process -> isBlockedOnPipe(process.pid())));
+        run.descendants().forEach(started::add);
+
+        Programs.signal(run.pid(), "TERM");
+
+        assertThat(exitCode(run)).isEqualTo(2);
+    }
+
+    private static boolean isBlockedOnPipe(long pid) {
+        try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid + "/task"))) {
+            List<Path> all = threads.toList();
+            // Only the JVM has several threads.
+            return all.size() > 1
+                    && all.stream()
+                            .anyMatch(
+                                    thread ->
+                                            contentOf(thread.resolve("wchan").toFile())
+                                                    .endsWith("pipe_write"));
+        } catch (IOException | UncheckedIOException | IllegalArgumentException ended) {
+            return false;
+        }
     }
 }
