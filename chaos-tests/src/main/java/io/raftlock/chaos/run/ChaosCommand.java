@@ -3,18 +3,14 @@ package io.raftlock.chaos.run;
 import io.raftlock.chaos.checker.Verdict;
 import io.raftlock.chaos.host.Capabilities;
 import io.raftlock.chaos.host.HostProbe;
-import io.raftlock.chaos.schedule.FaultKind;
-import io.raftlock.chaos.schedule.HalfWorkingSchedules;
 import io.raftlock.chaos.schedule.Schedule;
-import io.raftlock.chaos.schedule.Schedules;
-import io.raftlock.chaos.schedule.UpgradeSchedules;
-import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.host.Cleanup;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -27,10 +23,7 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -51,18 +44,7 @@ public final class ChaosCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
-    @Option(
-            names = "--minutes",
-            paramLabel = "N",
-            description =
-                    "Duration of the faults in a random run, excluding pauses for slow restarts (default: ${DEFAULT-VALUE}).")
-    private int minutes = 10;
-
-    @Option(
-            names = "--nodes",
-            paramLabel = "N",
-            description = "Number of nodes: 3 or 5 (default: ${DEFAULT-VALUE}).")
-    private int nodes = 3;
+    @Mixin private RandomRunOptions random = new RandomRunOptions();
 
     @Option(
             names = "--seed",
@@ -95,26 +77,6 @@ public final class ChaosCommand implements Callable<Integer> {
     private @Nullable Integer lostDisks;
 
     @Option(
-            names = "--server",
-            paramLabel = "FOLDER",
-            description = "Directory with the server jar and lib directory of another build.")
-    private @Nullable Path server;
-
-    @Option(
-            names = "--upgrade-from",
-            paramLabel = "COMMIT",
-            description =
-                    "Begin with nodes of this commit (0.3.0 or later) or of a directory as for --server, and upgrade them one by one under the faults.")
-    private @Nullable Path upgradeFrom;
-
-    @Option(
-            names = "--load",
-            paramLabel = "PERCENT",
-            description =
-                    "How much of the time the clients of a random run work (default: what suits the number of cores).")
-    private @Nullable Integer loadPercent;
-
-    @Option(
             names = "--shrink",
             paramLabel = "MINUTES",
             description = "After a failure, search this long for fewer steps that also fail.")
@@ -131,31 +93,6 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description = "netns or loopback. By default the best that the machine supports.")
     private @Nullable String layoutName;
-
-    @Option(
-            names = "--only",
-            split = ",",
-            paramLabel = "KIND",
-            description = "Kinds of faults in a random run, such as KILL,PAUSE (default: all).")
-    private List<FaultKind> only = List.of();
-
-    @Option(
-            names = "--resets",
-            description =
-                    "A random run that only resets, closes and refuses connections, and fails if the leader changes.")
-    private boolean resets;
-
-    @Option(
-            names = "--half-working",
-            description =
-                    "A random run with a light load and one or two half-working nodes at a time, which fails if grants stop for 5 s despite a healthy majority.")
-    private boolean halfWorking;
-
-    @Option(
-            names = "--tls",
-            negatable = true,
-            description = "Whether a random run has TLS and users (default: if its seed is odd).")
-    private @Nullable Boolean tls;
 
     @Option(
             names = "--sabotage",
@@ -203,9 +140,7 @@ public final class ChaosCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         check();
-        if (server != null) {
-            System.setProperty(Distribution.FOLDER_PROPERTY, server.toString());
-        }
+        random.selectBuild();
         // First, because an earlier run may have been killed with its disks mounted.
         Cleanup.afterCrash(Cleanup.defaultFolder())
                 .forEach(left -> out.printf("cleaned up after an earlier run: %s%n", left));
@@ -230,28 +165,9 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     private void check() {
-        require(nodes == 3 || nodes == 5, "--nodes must be 3 or 5, but was " + nodes);
         boolean isRandom =
                 schedule == null && judged == null && lostDisks == null && !smoke && !controls;
-        require(
-                !resets || isRandom,
-                "--resets generates its own schedule, so it can only be combined with the options of random runs");
-        require(
-                !halfWorking || (isRandom && !resets),
-                "--half-working generates its own schedule, so it can only be combined with the options of random runs");
-        require(
-                loadPercent == null || (isRandom && !halfWorking),
-                "--load applies only to random runs without --half-working; a schedule file has its own loadPercent");
-        require(
-                loadPercent == null || (loadPercent > 0 && loadPercent <= Schedule.FULL_LOAD),
-                "--load must be from 1 to 100, but was " + loadPercent);
-        require(
-                upgradeFrom == null || ((isRandom || schedule != null) && !resets && !halfWorking),
-                "--upgrade-from applies only to a plain random run, or to the --schedule of such a run");
-        require(
-                !only.contains(FaultKind.UPGRADE),
-                "--only cannot select UPGRADE; use --upgrade-from");
-        require(minutes > 0, "--minutes must be positive, but was " + minutes);
+        random.check(isRandom, schedule != null);
         require(
                 lostDisks == null || lostDisks > 0,
                 "--lost-disks must be positive, but was " + lostDisks);
@@ -282,7 +198,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private int once(Capabilities machine, Layout layout) throws IOException {
         Schedule chosen =
                 schedule == null
-                        ? draw(machine, layout, seed == null ? anySeed() : seed)
+                        ? random.draw(machine, layout, seed == null ? anySeed() : seed)
                         : NamedSchedules.find(schedule);
         RunOptions options = options(chosen, layout);
         ChaosRun.Result result = run(options, machine);
@@ -324,7 +240,7 @@ public final class ChaosCommand implements Callable<Integer> {
         while (System.nanoTime() - end < 0) {
             runs++;
             out.printf("soak: run %d, seed %d%n", runs, next);
-            RunOptions options = options(draw(machine, layout, next), layout);
+            RunOptions options = options(random.draw(machine, layout, next), layout);
             ChaosRun.Result result = run(options, machine);
             if (result.verdict() == Verdict.FAILED) {
                 out.printf(
@@ -360,69 +276,7 @@ public final class ChaosCommand implements Callable<Integer> {
         return result;
     }
 
-    private Schedule draw(Capabilities machine, Layout layout, long from) {
-        Set<FaultKind> kinds = TestBed.possible(layout, machine).kinds();
-        kinds.remove(FaultKind.UPGRADE);
-        if (upgradeFrom != null) {
-            // Without its last old member, the cluster raises its format, and that node cannot
-            // rejoin.
-            kinds.removeIf(FaultKind::changesMembers);
-        }
-        if (!only.isEmpty()) {
-            kinds.retainAll(only);
-            require(
-                    !kinds.isEmpty(),
-                    "none of these faults is possible on this machine with these options: " + only);
-        }
-        long millis = Duration.ofMinutes(minutes).toMillis();
-        if (halfWorking) {
-            Schedule drawn = HalfWorkingSchedules.draw(from, nodes, kinds, millis);
-            require(!drawn.steps().isEmpty(), "--half-working uses none of these faults: " + kinds);
-            return drawn.withTls(tls != null && tls);
-        }
-        List<String> clients = drawClients(from);
-        int load =
-                loadPercent == null
-                        ? Clients.loadPercentFor(Runtime.getRuntime().availableProcessors(), nodes)
-                        : loadPercent;
-        if (resets) {
-            require(
-                    kinds.stream().anyMatch(FaultKind::onlyEndsConnections),
-                    "--resets needs a kind of fault that only ends connections, but the selected faults are "
-                            + kinds);
-            return Schedules.drawResets(from, nodes, clients, kinds, millis)
-                    .withLoad(load)
-                    .withTls(tls != null && tls);
-        }
-        Schedule faults = Schedules.draw(from, nodes, clients, kinds, millis);
-        return (upgradeFrom == null ? faults : UpgradeSchedules.addTo(faults))
-                .withLoad(load)
-                .withTls(tls == null ? server == null && from % 2 != 0 : tls);
-    }
-
-    private List<String> drawClients(long from) {
-        if (server != null) {
-            return Clients.drawForOtherBuild(from);
-        }
-        return upgradeFrom == null ? Clients.draw(from) : Clients.drawForUpgrade(from);
-    }
-
-    private @Nullable Distribution earlierRelease() {
-        if (upgradeFrom == null) {
-            return null;
-        }
-        Optional<Distribution> found = Distribution.in(upgradeFrom.toAbsolutePath());
-        require(
-                found.isPresent(),
-                "--upgrade-from needs a commit or a directory with the server jar and lib, but was "
-                        + upgradeFrom);
-        return found.orElseThrow();
-    }
-
     private RunOptions options(Schedule chosen, Layout layout) {
-        require(
-                upgradeFrom != null || !chosen.upgrades(),
-                "this schedule upgrades its nodes, so it needs --upgrade-from");
         String name = name(chosen.seed());
         return new RunOptions(
                 chosen,
@@ -431,7 +285,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 !unguarded,
                 ChaosRun.defaultFolder().resolve(name),
                 PhaseDurations.NORMAL,
-                earlierRelease());
+                random.earlierRelease(chosen));
     }
 
     private static String name(long ofSeed) {

@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -129,12 +130,13 @@ final class Driver {
 
     /** Whether a node responds and has finished starting. */
     private boolean isUp(String node) {
+        return freshStatus(node).filter(seen -> !seen.role().equals("UNINITIALIZED")).isPresent();
+    }
+
+    private Optional<Event.NodeSeen> freshStatus(String node) {
         return processes.watcher().silentFor(node).toNanos() < SECOND_NANOS
-                && processes
-                        .watcher()
-                        .latest(node)
-                        .filter(seen -> !seen.role().equals("UNINITIALIZED"))
-                        .isPresent();
+                ? processes.watcher().latest(node)
+                : Optional.empty();
     }
 
     private boolean isLongRun() {
@@ -185,11 +187,8 @@ final class Driver {
      * another process.
      */
     private String freshLeader(String node) {
-        boolean isFresh = processes.watcher().silentFor(node).toNanos() < SECOND_NANOS;
-        return processes
-                .watcher()
-                .latest(node)
-                .filter(seen -> isFresh && seen.atNanos() - phaseNanos > 0)
+        return freshStatus(node)
+                .filter(seen -> seen.atNanos() - phaseNanos > 0)
                 .map(Event.NodeSeen::leader)
                 .orElse("");
     }

@@ -110,21 +110,8 @@ final class Judge {
         return planned.with(steps);
     }
 
-    /**
-     * A strobe sets the wall clock ahead and behind in turn. A jump of the monotonic clock also
-     * moves times either way, because the leader notices it late.
-     */
     static List<Integer> clockShifts(Schedule schedule) {
-        List<Integer> millis = new ArrayList<>();
-        for (Step step : schedule.steps()) {
-            if (step.kind() == FaultKind.WALL_JUMP) {
-                millis.add(step.amount());
-            } else if (step.kind() == FaultKind.WALL_STROBE
-                    || step.kind() == FaultKind.CLOCK_JUMP) {
-                millis.addAll(List.of(step.amount(), -step.amount()));
-            }
-        }
-        return millis;
+        return schedule.steps().stream().flatMap(Step::clockShiftsMillis).toList();
     }
 
     private static RunHistory history(RunOptions options) throws IOException {

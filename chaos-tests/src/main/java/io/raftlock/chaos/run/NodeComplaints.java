@@ -98,7 +98,7 @@ final class NodeComplaints {
                                 Stream.of(0),
                                 schedule.steps().stream()
                                         .filter(step -> step.kind().isOfWallClock())
-                                        .flatMap(NodeComplaints::shiftsMillis))
+                                        .flatMap(Step::clockShiftsMillis))
                         .map(millis -> machine + millis * NANOS_PER_MILLI)
                         .distinct()
                         .toList());
@@ -110,13 +110,6 @@ final class NodeComplaints {
     static Event clocks() {
         long now = System.nanoTime();
         return new Event.Noted(now, CLOCKS, "machine", Long.toString(nanos(Instant.now()) - now));
-    }
-
-    /** A strobe sets the clock ahead and behind in turn. */
-    private static Stream<Integer> shiftsMillis(Step step) {
-        return step.kind() == FaultKind.WALL_STROBE
-                ? Stream.of(step.amount(), -step.amount())
-                : Stream.of(step.amount());
     }
 
     private static long nanos(Instant at) {

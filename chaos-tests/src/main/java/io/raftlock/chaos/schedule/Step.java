@@ -1,5 +1,7 @@
 package io.raftlock.chaos.schedule;
 
+import java.util.stream.Stream;
+
 /**
  * A fault in a schedule.
  *
@@ -43,6 +45,18 @@ public record Step(
     /** Returns this step with an amount. */
     public Step amount(int value) {
         return new Step(afterMillis, kind, role, holdMillis, value, pick);
+    }
+
+    /**
+     * Returns by how much this step can move the times that a node reports. A strobe sets the wall
+     * clock ahead and behind in turn. A jump of the monotonic clock also moves times either way,
+     * because the leader notices it late.
+     */
+    public Stream<Integer> clockShiftsMillis() {
+        if (kind == FaultKind.WALL_STROBE || kind == FaultKind.CLOCK_JUMP) {
+            return Stream.of(amount, -amount);
+        }
+        return kind == FaultKind.WALL_JUMP ? Stream.of(amount) : Stream.empty();
     }
 
     @Override
