@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A client that has reached a limit of the cluster. */
@@ -96,5 +97,17 @@ class LimitReachedTest extends SimulatedClient {
         loop.advance(Duration.ofMinutes(1));
 
         assertThat(held.isHeld()).isTrue();
+    }
+
+    @Test
+    void aRefusedClientGetsTimeToReconnectHoweverShortItsTimeout() {
+        refuse(Request.OpenSession.class);
+        assertAcquireRefusedWithin(Duration.ofSeconds(10));
+        cluster.answersInstead = request -> null;
+
+        CompletableFuture<Optional<LockGrant>> call = lock.tryAcquireAsync(Duration.ofMillis(1));
+        loop.advance(Duration.ofSeconds(1));
+
+        assertThat(valueOf(call)).isPresent();
     }
 }

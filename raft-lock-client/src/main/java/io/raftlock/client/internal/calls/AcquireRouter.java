@@ -8,6 +8,7 @@ import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.client.internal.request.ExtendCall;
 import io.raftlock.client.internal.request.NumberedRequest;
 import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.client.internal.request.RoundTrip;
 import io.raftlock.client.internal.session.ClientSession;
 import io.raftlock.client.internal.session.SessionKeeper;
 
@@ -25,6 +26,7 @@ import java.util.function.Predicate;
 public final class AcquireRouter implements SessionKeeper.Owner {
     private final Loop loop;
     private final Outage outage;
+    private final RoundTrip roundTrip;
     private final LocalHolds localHolds;
     private volatile SessionKeeper keeper;
 
@@ -49,6 +51,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
 
     public AcquireRouter(ClientContext context) {
         loop = context.loop();
+        roundTrip = new RoundTrip(loop);
         outage = new Outage(loop, context.endpoints(), context.settings().requestTimeout());
         localHolds = new LocalHolds(loop, context.callbacks(), this::submit);
         keeper = new SessionKeeper(context, this);
@@ -64,6 +67,15 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     /** Returns the current session keeper, which {@link #restart} replaces. Any thread. */
     public SessionKeeper keeper() {
         return keeper;
+    }
+
+    RoundTrip roundTrip() {
+        return roundTrip;
+    }
+
+    @Override
+    public void disconnectedUntilNextCall() {
+        roundTrip.reset();
     }
 
     /** Returns a hold from the cache, or null if the cache cannot serve the call. Any thread. */

@@ -42,7 +42,7 @@ final class AcquireSubmitter {
         this.context = context;
         this.router = router;
         loop = context.loop();
-        roundTrip = new RoundTrip(loop);
+        roundTrip = router.roundTrip();
         openCalls = new OpenCalls(loop, context.metrics());
     }
 

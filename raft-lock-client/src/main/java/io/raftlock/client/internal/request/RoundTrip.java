@@ -15,9 +15,7 @@ public final class RoundTrip {
     /** The maximum response grace period. */
     private static final long LONGEST_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /**
-     * The time that a client gets, once, to connect, open a session and receive its first answer.
-     */
+    /** The time that a client gets to connect, open a session and receive its first answer. */
     private static final long STARTUP_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** The first answers in a process are slow, because classes are still being loaded. */
@@ -78,6 +76,13 @@ public final class RoundTrip {
     long graceNanos() {
         long slowest = slowestNanos;
         return Math.min(LONGEST_GRACE_NANOS, Math.max(SHORTEST_GRACE_NANOS, slowest + slowest / 4));
+    }
+
+    /** Gives the next acquire a new startup allowance, and measures the response time anew. */
+    public void reset() {
+        hasAcquired = false;
+        isWarmedUp = false;
+        answerCount = 0;
     }
 
     /** Called for each acquire. The first one begins the startup allowance. */

@@ -80,6 +80,12 @@ public final class SessionKeeper
         /** Called when a leader serves the client, or the client needs none. */
         void served();
 
+        /**
+         * Called when the client has hung up, so that its next call must connect as a first call
+         * does.
+         */
+        void disconnectedUntilNextCall();
+
         /** Called when a hold is lost, which its owner may not have noticed yet. */
         void holdLost(Hold hold);
 
@@ -365,6 +371,7 @@ public final class SessionKeeper
         }
         if (link.isUp() && closer.isIdle() && describeCalls.isIdle()) {
             link.stop();
+            owner.disconnectedUntilNextCall();
             context.metrics().connected(false);
         } else {
             lingerTimer = loop.schedule(this::disconnectIfUnused, REFUSED_LINGER_NANOS);
