@@ -2,6 +2,7 @@ package io.raftlock.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlock.cli.run.JobControl;
 import io.raftlock.protocol.OneLine;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.ConfigException;
@@ -190,6 +191,8 @@ public final class Main {
      * the screen.
      */
     private static int reportUsageError(ParameterException usageError, String[] args) {
+        // Printing can block.
+        JobControl.obeySignals();
         CommandLine command = usageError.getCommandLine();
         PrintWriter err = command.getErr();
         err.println("raft-lock: " + printable(usageError.getMessage()));

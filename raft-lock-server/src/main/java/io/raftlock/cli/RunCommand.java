@@ -144,9 +144,9 @@ final class RunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
-        validateOptions(commandLine.getParseResult().originalArgs());
         try (JobControl control = JobControl.open();
                 ReportWriter err = new ReportWriter(commandLine.getErr())) {
+            validateOptions(commandLine.getParseResult().originalArgs());
             int exitCode = runAndReport(control, err);
             err.drain(control);
             return exitCode;

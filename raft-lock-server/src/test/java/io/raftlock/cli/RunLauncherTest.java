@@ -319,26 +319,34 @@ class RunLauncherTest {
         assertThat(exitCode(run)).isEqualTo(7);
     }
 
-    @Test
-    void aSignalEndsARunThatCannotPrintItsError() throws Exception {
+    @ParameterizedTest
+    @CsvSource({
+        "a-mutex --permits 2, 2",
+        "a-mutex --json, 143",
+        "x --ttl 1s, 143",
+        "x --unknown, 143"
+    })
+    void oneSignalEndsARunThatCannotPrint(String arguments, int expectedCode) throws Exception {
+        // The lock is reentrant, and stays held until the client is closed.
         assertThat(other.lock("a-mutex").tryLock()).isTrue();
         Process run =
                 installed
                         .shell(
-                                "dd if=/dev/zero of=/dev/fd/3 bs=1 oflag=nonblock 3>&2 2>/dev/null || true; exec setsid raft-lock run a-mutex --permits 2 -- true")
+                                "dd if=/dev/zero of=/dev/fd/3 bs=1 oflag=nonblock 3>&2 2>/dev/null || true; exec setsid raft-lock run %s -- true"
+                                        .formatted(arguments))
                         .redirectErrorStream(false)
                         .redirectError(ProcessBuilder.Redirect.PIPE)
                         .start();
         started.add(run.toHandle());
         Await.until(
-                "the blocked error",
+                "the blocked message",
                 Patience.LONG,
                 () -> run.descendants().anyMatch(process -> isBlockedOnPipe(process.pid())));
         run.descendants().forEach(started::add);
 
         Programs.signal(run.pid(), "TERM");
 
-        assertThat(exitCode(run)).isEqualTo(2);
+        assertThat(exitCode(run)).isEqualTo(expectedCode);
     }
 
     private static boolean isBlockedOnPipe(long pid) {

@@ -31,6 +31,7 @@ final class DirectControl implements JobControl {
     private final BlockingQueue<ForwardedSignal> pendingSignals =
             new ArrayBlockingQueue<>(MAX_PENDING);
     private final Map<Object, Object> previousHandlers = new HashMap<>();
+    private boolean wasAskedToStop;
 
     /** Returns false, because the JVM decodes and re-encodes arguments in the locale's charset. */
     @Override
@@ -72,6 +73,11 @@ final class DirectControl implements JobControl {
     }
 
     @Override
+    public boolean wasAskedToStop() {
+        return wasAskedToStop;
+    }
+
+    @Override
     public State state() {
         return State.RUNNING;
     }
@@ -87,7 +93,9 @@ final class DirectControl implements JobControl {
 
     @Override
     public Optional<ReceivedSignal> awaitSignal(Duration timeout) throws InterruptedException {
-        return Optional.ofNullable(pendingSignals.poll(timeout.toNanos(), TimeUnit.NANOSECONDS))
+        ForwardedSignal next = pendingSignals.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        wasAskedToStop |= next != null && next.asksToStop();
+        return Optional.ofNullable(next)
                 .map(signal -> new ReceivedSignal(signal, /* isBroadcast= */ false));
     }
 

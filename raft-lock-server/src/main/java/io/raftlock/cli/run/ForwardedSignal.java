@@ -33,6 +33,10 @@ enum ForwardedSignal {
         return this != WINCH;
     }
 
+    boolean asksToStop() {
+        return this == TERM || this == INT;
+    }
+
     int exitCode() {
         return SIGNAL_EXIT_BASE + number;
     }

@@ -28,6 +28,18 @@ public interface JobControl extends AutoCloseable {
         return launcher == null ? new DirectControl() : Launcher.connect(launcher);
     }
 
+    /**
+     * Lets signals terminate a process that will run no job. Behind the launcher shell, the JVM
+     * receives none until a control is opened.
+     */
+    static void obeySignals() {
+        try {
+            open().close();
+        } catch (IOException launcherIsGone) {
+            // Nobody is left to report a signal.
+        }
+    }
+
     /** Whether the command receives its arguments byte for byte, whatever the locale. */
     boolean keepsArguments();
 
@@ -39,6 +51,9 @@ public interface JobControl extends AutoCloseable {
 
     /** Returns the next queued signal, or empty if none arrives within the timeout. */
     Optional<ReceivedSignal> awaitSignal(Duration timeout) throws InterruptedException;
+
+    /** Whether {@link #awaitSignal} has returned a request to stop. */
+    boolean wasAskedToStop();
 
     State state();
 

@@ -44,6 +44,7 @@ final class Launcher implements JobControl {
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     private volatile boolean isCatchingSignals;
     private volatile boolean isShellGone;
+    private boolean wasAskedToStop;
 
     private Launcher(long shellPid, long jobPid, String startPipe) {
         this.shellPid = shellPid;
@@ -111,7 +112,14 @@ final class Launcher implements JobControl {
 
     @Override
     public Optional<ReceivedSignal> awaitSignal(Duration timeout) throws InterruptedException {
-        return Optional.ofNullable(pendingSignals.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
+        ReceivedSignal next = pendingSignals.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        wasAskedToStop |= next != null && next.signal().asksToStop();
+        return Optional.ofNullable(next);
+    }
+
+    @Override
+    public boolean wasAskedToStop() {
+        return wasAskedToStop;
     }
 
     @Override

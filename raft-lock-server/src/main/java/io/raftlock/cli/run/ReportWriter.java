@@ -46,11 +46,15 @@ public final class ReportWriter implements AutoCloseable {
         }
     }
 
-    /** Waits until all lines are written, a fatal signal arrives, or the launcher is gone. */
+    /**
+     * Waits until all lines are written, a fatal signal arrives, or the launcher is gone. After a
+     * request to stop, it waits only briefly.
+     */
     public void drain(JobControl control) throws InterruptedException {
         writer.shutdown();
         while (!writer.awaitTermination(WRITE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
-            if (control.state() == JobControl.State.GONE
+            if (control.wasAskedToStop()
+                    || control.state() == JobControl.State.GONE
                     || control.awaitSignal(Supervisor.POLL_INTERVAL)
                             .filter(received -> received.signal().isFatal())
                             .isPresent()) {
