@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDateTime;
@@ -58,7 +59,7 @@ public final class ChaosCommand implements Callable<Integer> {
             description = "Schedule file of an earlier run, or the name of a stored schedule.")
     private @Nullable String schedule;
 
-    @Option(names = "--smoke", description = "The five schedules that every build runs.")
+    @Option(names = "--smoke", description = "Four short stored schedules and one planted bug.")
     private boolean smoke;
 
     @Option(names = "--controls", description = "Runs with planted bugs, each of which must fail.")
@@ -115,6 +116,7 @@ public final class ChaosCommand implements Callable<Integer> {
         try {
             return new CommandLine(command)
                     .setCaseInsensitiveEnumValuesAllowed(true)
+                    .setParameterExceptionHandler((error, given) -> usageError(error))
                     .setExecutionExceptionHandler(
                             (failure, failed, parsed) -> harnessFailed(failure))
                     .execute(arguments);
@@ -126,6 +128,11 @@ public final class ChaosCommand implements Callable<Integer> {
         } catch (Error failure) {
             return harnessFailed(failure);
         }
+    }
+
+    private static int usageError(ParameterException error) {
+        System.err.printf("chaos: %s%nSee scripts/chaos --help.%n", error.getMessage());
+        return CommandLine.ExitCode.USAGE;
     }
 
     /** The harness failed, which says nothing about the cluster. Cleanup has still taken place. */
@@ -169,6 +176,13 @@ public final class ChaosCommand implements Callable<Integer> {
                 schedule == null && judged == null && lostDisks == null && !smoke && !controls;
         random.check(isRandom, schedule != null);
         require(
+                soakHours == null || soakHours > 0,
+                "--soak must be positive, but was " + soakHours);
+        require(
+                judged == null || Files.isRegularFile(judged.resolve(ChaosRun.HISTORY)),
+                "--judge needs the directory of a run with its %s, but was %s"
+                        .formatted(ChaosRun.HISTORY, judged));
+        require(
                 lostDisks == null || lostDisks > 0,
                 "--lost-disks must be positive, but was " + lostDisks);
         require(
@@ -199,7 +213,7 @@ public final class ChaosCommand implements Callable<Integer> {
         Schedule chosen =
                 schedule == null
                         ? random.draw(machine, layout, seed == null ? anySeed() : seed)
-                        : NamedSchedules.find(schedule);
+                        : read(schedule);
         RunOptions options = options(chosen, layout);
         ChaosRun.Result result = run(options, machine);
         if (result.verdict() == Verdict.FAILED && shrinkMinutes != null) {
@@ -208,9 +222,18 @@ public final class ChaosCommand implements Callable<Integer> {
         return exitCode(result.verdict());
     }
 
+    private Schedule read(String nameOrFile) {
+        try {
+            return NamedSchedules.find(nameOrFile);
+        } catch (IOException invalid) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), invalid.getMessage());
+        }
+    }
+
     private int judgeAgain(Path folder, Capabilities machine, Layout layout) throws IOException {
         Path absolute = folder.toAbsolutePath().normalize();
-        Schedule chosen = Schedule.read(absolute.resolve(ChaosRun.SCHEDULE));
+        Schedule chosen = read(absolute.resolve(ChaosRun.SCHEDULE).toString());
         RunOptions options = new RunOptions(chosen, layout, sabotage, !unguarded, absolute);
         ChaosRun.Result result = ChaosRun.judge(options, machine, out);
         out.println(result.summary());

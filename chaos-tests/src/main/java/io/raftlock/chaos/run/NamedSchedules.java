@@ -1,5 +1,7 @@
 package io.raftlock.chaos.run;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+
 import io.raftlock.chaos.schedule.Schedule;
 
 import java.io.IOException;
@@ -28,11 +30,17 @@ public final class NamedSchedules {
             }
         }
         Path file = Path.of(nameOrFile);
-        if (!Files.isReadable(file)) {
+        if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new IOException(
                     "no schedule is called %s, and there is no such file: name the schedule.json of a run, or a stored schedule such as smoke-a"
                             .formatted(nameOrFile));
         }
-        return Schedule.read(file);
+        try {
+            return Schedule.read(file);
+        } catch (JsonProcessingException invalid) {
+            throw new IOException(
+                    "%s is not a valid schedule: %s".formatted(file, invalid.getOriginalMessage()),
+                    invalid);
+        }
     }
 }

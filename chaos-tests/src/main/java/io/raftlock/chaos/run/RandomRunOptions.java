@@ -113,6 +113,9 @@ final class RandomRunOptions {
         require(
                 !only.contains(FaultKind.UPGRADE),
                 "--only cannot select UPGRADE; use --upgrade-from");
+        require(
+                server == null || Distribution.in(server.toAbsolutePath()).isPresent(),
+                "--server needs a directory with the server jar and lib, but was " + server);
         require(minutes > 0, "--minutes must be positive, but was " + minutes);
     }
 

@@ -88,9 +88,9 @@ public record Totals(
                         .count());
         HistoryComparison.Counts compared = HistoryComparison.count(evidence);
         counts.put("lock history records", compared.records());
-        counts.put("losses among them", compared.losses());
-        counts.put("losses in a node's gaps", compared.lossesInGaps());
-        counts.put("losses on no node", compared.lossesOnNoNode());
+        counts.put("lost locks among them", compared.losses());
+        counts.put("lost locks in a gap of one node's history", compared.lossesInGaps());
+        counts.put("lost locks in gaps of all nodes", compared.lossesOnNoNode());
         return counts;
     }
 

@@ -110,7 +110,11 @@ public record Schedule(
      * @throws IOException if the text is invalid
      */
     public static Schedule parse(String json) throws IOException {
-        return JSON.readValue(json, Schedule.class);
+        Schedule parsed = JSON.readValue(json, Schedule.class);
+        if (parsed == null) {
+            throw new IOException("a schedule must be a JSON object, but was null");
+        }
+        return parsed;
     }
 
     public void write(Path file) throws IOException {

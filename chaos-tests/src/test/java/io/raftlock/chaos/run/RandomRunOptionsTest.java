@@ -28,6 +28,9 @@ class RandomRunOptionsTest {
     @ParameterizedTest
     @CsvSource({
         "--nodes 4, must be 3 or 5",
+        "--soak -1, must be positive",
+        "--judge missing, needs the directory of a run",
+        "--server missing, needs a directory with the server jar",
         "--load 0, must be from 1 to 100",
         "--load 101, must be from 1 to 100",
         "--load 50 --smoke, applies only to random runs",
