@@ -33,6 +33,10 @@ class MassExpiryIT {
     private static final int STEADY_THREADS = 4;
     private static final double MOST_SLOWDOWN = 5;
 
+    /** The sessions and their locks count as about 70 MB, the memory limit of the usual heap. */
+    private static final List<String> JVM_FLAGS =
+            List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+
     /** With fewer there is no 99th percentile to speak of. */
     private static final int FEWEST_CYCLES = 100;
 
@@ -53,7 +57,7 @@ class MassExpiryIT {
 
     @Test
     void sessionsThatEndAllAtOnceDoNotHoldUpTheOthers() throws Exception {
-        ClusterRun.onThreeNodes("mass-expiry", List.of(), MassExpiryIT::run);
+        ClusterRun.onThreeNodes("mass-expiry", List.of(), JVM_FLAGS, MassExpiryIT::run);
     }
 
     private static void run(ProcessCluster cluster) throws Exception {
