@@ -151,16 +151,19 @@ final class RunCommand implements Callable<Integer> {
             err.drain(control);
             return exitCode;
         } catch (IOException failure) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "cannot run a command (%s): this requires Linux, with bash and setsid on the PATH"
-                            .formatted(failure.getMessage()));
+            throw cannotRun(failure);
         }
     }
 
+    private static CommandException cannotRun(IOException failure) {
+        return new CommandException(
+                ExitCode.CANNOT_START,
+                "cannot run a command (%s): this requires Linux, with bash and setsid on the PATH"
+                        .formatted(failure.getMessage()));
+    }
+
     /** Reports failures like events, so that a signal still ends a run whose output is blocked. */
-    private int runAndReport(JobControl control, ReportWriter err)
-            throws IOException, InterruptedException {
+    private int runAndReport(JobControl control, ReportWriter err) throws InterruptedException {
         try {
             // If the arguments cannot be passed on as raw bytes, they must be valid text.
             if (!control.keepsArguments()) {
@@ -179,7 +182,7 @@ final class RunCommand implements Callable<Integer> {
     }
 
     private int run(ClusterOptions clusterOptions, JobControl control, RunListener report)
-            throws IOException, InterruptedException {
+            throws InterruptedException {
         try (RaftLockClient client =
                 clusterOptions
                         .clientBuilder()
@@ -191,6 +194,8 @@ final class RunCommand implements Callable<Integer> {
             clusterOptions.checkEncryption(client);
             return new LockedRun(lockToAcquire, ttl, conflictCode, control, report)
                     .run(command, isNonblocking ? Duration.ZERO : wait);
+        } catch (IOException failure) {
+            throw cannotRun(failure);
         } catch (LockRefusedException refused) {
             throw new CommandException(ExitCode.CANNOT_START, explain(refused));
         } catch (IllegalArgumentException invalid) {

@@ -329,11 +329,36 @@ class RunLauncherTest {
     void oneSignalEndsARunThatCannotPrint(String arguments, int expectedCode) throws Exception {
         // The lock is reentrant, and stays held until the client is closed.
         assertThat(other.lock("a-mutex").tryLock()).isTrue();
+
+        assertThat(terminateWhileBlocked("raft-lock run %s -- true".formatted(arguments)))
+                .isEqualTo(expectedCode);
+    }
+
+    @Test
+    void oneSignalEndsARunThatCannotReportAFailedWatchdog(@TempDir Path bin) throws Exception {
+        Path setsid = bin.resolve("setsid");
+        Files.writeString(
+                setsid,
+                """
+                #!/bin/sh
+                case "$*" in *lease-watchdog) exit 1 ;; esac
+                PATH=${PATH#*:} exec setsid "$@"
+                """);
+        assertThat(setsid.toFile().setExecutable(true)).isTrue();
+        String command = "env PATH=\"%s:$PATH\" raft-lock run no-watchdog -- true".formatted(bin);
+
+        assertThat(terminateWhileBlocked(command)).isEqualTo(2);
+    }
+
+    /**
+     * Runs a command with a full stderr, sends SIGTERM once it blocks, and returns its exit code.
+     */
+    private int terminateWhileBlocked(String command) throws Exception {
         Process run =
                 installed
                         .shell(
-                                "dd if=/dev/zero of=/dev/fd/3 bs=1 oflag=nonblock 3>&2 2>/dev/null || true; exec setsid raft-lock run %s -- true"
-                                        .formatted(arguments))
+                                "dd if=/dev/zero of=/dev/fd/3 bs=1 oflag=nonblock 3>&2 2>/dev/null || true; exec setsid "
+                                        + command)
                         .redirectErrorStream(false)
                         .redirectError(ProcessBuilder.Redirect.PIPE)
                         .start();
@@ -345,8 +370,7 @@ class RunLauncherTest {
         run.descendants().forEach(started::add);
 
         Programs.signal(run.pid(), "TERM");
-
-        assertThat(exitCode(run)).isEqualTo(expectedCode);
+        return exitCode(run);
     }
 
     private static boolean isBlockedOnPipe(long pid) {
