@@ -24,7 +24,11 @@ import java.util.stream.IntStream;
 
 /**
  * A client without a quota fills nodes that have small heaps, and none of them runs out of memory.
+ *
+ * <p>Runs alone because the reservations keep the log moving, so the nodes' digests can be compared
+ * only if all nodes start them at the same moment. On a busy machine each attempt is very slow.
  */
+@Tag("alone")
 class MemoryLimitIT {
     /** The margin keeps the entries that are written while a follower installs a snapshot. */
     private static final List<String> SNAPSHOTS_OFTEN =
@@ -50,7 +54,6 @@ class MemoryLimitIT {
 
     @Test
     @Tag("long")
-    @Tag("alone")
     void soDoesAClusterThatIsFullOfSmallLocks() throws Exception {
         fillAndRestart(0, 0);
     }

@@ -35,9 +35,16 @@ public record ClusterStatus(int asked, List<NodeStatus> nodes) {
      * @param endpoints host:port of each
      */
     public static ClusterStatus of(List<String> endpoints) {
+        return of(endpoints, BOUND);
+    }
+
+    static ClusterStatus of(List<String> endpoints, Duration timeout) {
         List<CompletableFuture<Optional<NodeStatus>>> responses =
                 endpoints.stream()
-                        .map(each -> CompletableFuture.supplyAsync(() -> ofNode(each), THREADS))
+                        .map(
+                                each ->
+                                        CompletableFuture.supplyAsync(
+                                                () -> ofNode(each, timeout), THREADS))
                         .toList();
         return new ClusterStatus(
                 endpoints.size(),
@@ -46,7 +53,11 @@ public record ClusterStatus(int asked, List<NodeStatus> nodes) {
 
     /** Asks one node; empty if it does not answer. */
     public static Optional<NodeStatus> ofNode(String endpoint) {
-        try (NodeConnection connection = NodeConnection.open(endpoint, BOUND)) {
+        return ofNode(endpoint, BOUND);
+    }
+
+    private static Optional<NodeStatus> ofNode(String endpoint, Duration timeout) {
+        try (NodeConnection connection = NodeConnection.open(endpoint, timeout)) {
             return connection.call(new Request.Status()) instanceof NodeStatus status
                     ? Optional.of(status)
                     : Optional.empty();

@@ -122,11 +122,14 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Asks the nodes that run for their status. */
     public ClusterStatus status() {
-        return ClusterStatus.of(
-                nodes.stream()
-                        .filter(NodeProcess::isRunning)
-                        .map(node -> node.spec().clientAddress())
-                        .toList());
+        return ClusterStatus.of(runningEndpoints());
+    }
+
+    private List<String> runningEndpoints() {
+        return nodes.stream()
+                .filter(NodeProcess::isRunning)
+                .map(node -> node.spec().clientAddress())
+                .toList();
     }
 
     /** Waits until a node leads. */
@@ -174,7 +177,8 @@ public final class ProcessCluster implements AutoCloseable {
 
     private Optional<NodeStatus> agreement() {
         long start = System.nanoTime();
-        ClusterStatus status = status();
+        // Wait for a slow digest: a retry would get it from the cache, and hide how long it took.
+        ClusterStatus status = ClusterStatus.of(runningEndpoints(), ANSWER_BOUND);
         if (status.isInSync()) {
             return Optional.of(status.nodes().get(0));
         }
