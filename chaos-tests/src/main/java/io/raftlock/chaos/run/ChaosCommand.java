@@ -4,6 +4,7 @@ import io.raftlock.chaos.checker.Verdict;
 import io.raftlock.chaos.host.Capabilities;
 import io.raftlock.chaos.host.HostProbe;
 import io.raftlock.chaos.schedule.Schedule;
+import io.raftlock.harness.cluster.ClassData;
 import io.raftlock.harness.host.Cleanup;
 
 import org.jspecify.annotations.Nullable;
@@ -294,6 +295,10 @@ public final class ChaosCommand implements Callable<Integer> {
         out.printf(
                 "seed %d, load %d%%, in %s%n",
                 options.schedule().seed(), options.schedule().loadPercent(), options.folder());
+        // An archive fits only the unchanged classes of this build.
+        if (sabotage.isEmpty() && !random.usesOtherBuild()) {
+            ClassData.writeIfMissing();
+        }
         ChaosRun.Result result = ChaosRun.run(options, machine, out);
         out.printf("%s%nto repeat it: scripts/chaos %s%n", result.summary(), options.arguments());
         return result;

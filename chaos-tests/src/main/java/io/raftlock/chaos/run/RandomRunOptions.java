@@ -119,6 +119,10 @@ final class RandomRunOptions {
         require(minutes > 0, "--minutes must be positive, but was " + minutes);
     }
 
+    boolean usesOtherBuild() {
+        return server != null || upgradeFrom != null;
+    }
+
     void selectBuild() {
         if (server != null) {
             System.setProperty(Distribution.FOLDER_PROPERTY, server.toString());

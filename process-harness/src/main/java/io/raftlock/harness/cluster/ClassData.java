@@ -16,9 +16,8 @@ import java.util.Set;
 
 /**
  * The class-data archive that speeds up the start of nodes, commands and clients in integration
- * tests. The build writes it, and names it in a system property. A JVM ignores it if a jar has
- * changed, or if the class path does not begin with the node's jar, so it cannot hide a change or a
- * planted bug.
+ * tests and chaos runs. A system property names it. A JVM ignores it if a jar has changed, or if
+ * the class path does not begin with the node's jar, so it cannot hide a change or a planted bug.
  */
 public final class ClassData {
     private static final String PROPERTY = "raftlock.class-data";
@@ -52,7 +51,22 @@ public final class ClassData {
 
     /** Writes the archive for the built node to the file that the only argument names. */
     public static void main(String[] args) throws IOException {
-        Path archive = Path.of(args[0]).toAbsolutePath();
+        write(Path.of(args[0]).toAbsolutePath());
+    }
+
+    /** Writes an archive that is used until this JVM exits, unless there is one already. */
+    public static void writeIfMissing() throws IOException {
+        if (flags().isEmpty()) {
+            Path directory = Files.createTempDirectory("raft-lock-class-data");
+            Path archive = directory.resolve("classes.jsa");
+            directory.toFile().deleteOnExit();
+            archive.toFile().deleteOnExit();
+            write(archive);
+            System.setProperty(PROPERTY, archive.toString());
+        }
+    }
+
+    private static void write(Path archive) throws IOException {
         Path work = archive.resolveSibling("training");
         Set<String> classes = new LinkedHashSet<>();
         for (Path list : train(work)) {
@@ -77,7 +91,10 @@ public final class ClassData {
         Folders.delete(work);
     }
 
-    /** Runs a cluster and the common commands, and returns the lists of the classes they loaded. */
+    /**
+     * Runs clusters with and without TLS and the common commands, and returns the lists of the
+     * classes they loaded.
+     */
     private static List<Path> train(Path work) {
         List<String> flags = new ArrayList<>(NodeProcess.JVM_FLAGS);
         flags.add("-XX:DumpLoadedClassList=" + CLASS_LIST);
@@ -92,6 +109,10 @@ public final class ClassData {
                     "-XX:DumpLoadedClassList=" + commands,
                     "io.raftlock.cli.TrainingRun",
                     work.toString());
+            cluster.nodes().forEach(node -> lists.add(node.logFile().resolveSibling(CLASS_LIST)));
+        }
+        try (TlsCluster cluster = new TlsCluster(work.resolve("secured"), 2, flags)) {
+            cluster.start();
             cluster.nodes().forEach(node -> lists.add(node.logFile().resolveSibling(CLASS_LIST)));
         }
         return lists;
