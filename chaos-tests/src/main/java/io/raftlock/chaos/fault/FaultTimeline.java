@@ -45,6 +45,7 @@ public final class FaultTimeline {
     private long lastTickNanos;
     private long maxPauseNanos;
     private BooleanSupplier isMajorityUp = () -> true;
+    private BooleanSupplier hasBacklog = () -> false;
 
     /**
      * The total time for which the schedule has paused. All remaining steps are this much later.
@@ -101,15 +102,18 @@ public final class FaultTimeline {
     }
 
     /**
-     * Lets the schedule pause while a majority of the nodes has yet to start, provided that there
-     * is no leader and all faults are past their planned end. Where nodes restart slowly, the next
-     * steps would otherwise find no target, or extend the outage.
+     * Lets the schedule pause once all faults are past their planned end: while there is no leader
+     * and a majority of the nodes has yet to start, and while clients have a backlog. Where nodes
+     * restart slowly, the next steps would otherwise find no target, or extend the outage.
      *
      * @param maxTotal the limit for all pauses together
+     * @param hasBacklog whether a call has been waiting for a long time
      */
-    public void allowPauses(Duration maxTotal, BooleanSupplier isMajorityUp) {
+    public void allowPauses(
+            Duration maxTotal, BooleanSupplier isMajorityUp, BooleanSupplier hasBacklog) {
         maxPauseNanos = maxTotal.toNanos();
         this.isMajorityUp = isMajorityUp;
+        this.hasBacklog = hasBacklog;
     }
 
     /** Whether all faults have ended. */
@@ -131,7 +135,8 @@ public final class FaultTimeline {
 
     /** Begins and ends faults that are due. Must be called often. */
     public void tick(long nowNanos) {
-        if (pausedNanos < maxPauseNanos && isRecovering()) {
+        boolean isPaused = pausedNanos < maxPauseNanos && isRecovering();
+        if (isPaused) {
             pausedNanos = Math.min(maxPauseNanos, pausedNanos + (nowNanos - lastTickNanos));
         }
         lastTickNanos = nowNanos;
@@ -144,7 +149,7 @@ public final class FaultTimeline {
                 one.active.tick(nowNanos);
             }
         }
-        while (!planned.isEmpty() && overdueNanos(planned.peek(), nowNanos) >= 0) {
+        while (!isPaused && !planned.isEmpty() && overdueNanos(planned.peek(), nowNanos) >= 0) {
             if (!begin(planned.peek(), nowNanos)) {
                 return;
             }
@@ -154,8 +159,11 @@ public final class FaultTimeline {
 
     private boolean isRecovering() {
         return running.stream().allMatch(fault -> lastTickNanos - fault.untilNanos >= 0)
-                && !isMajorityUp.getAsBoolean()
-                && standing.get().view().leader().isEmpty();
+                && (isRestarting() || hasBacklog.getAsBoolean());
+    }
+
+    private boolean isRestarting() {
+        return !isMajorityUp.getAsBoolean() && standing.get().view().leader().isEmpty();
     }
 
     private long overdueNanos(Planned step, long nowNanos) {

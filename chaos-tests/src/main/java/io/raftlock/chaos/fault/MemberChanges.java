@@ -4,6 +4,9 @@ import io.raftlock.chaos.history.Event;
 
 /** Changes the members of the cluster, one at a time, as an operator does. */
 public interface MemberChanges {
+    /** Whether there is a leader that could accept a change. */
+    boolean hasLeader();
+
     /**
      * Begins to ask for a change, and repeats the request until the change is complete.
      *

@@ -36,7 +36,7 @@ final class MemberFault implements ActiveFault {
     private String exit = "";
 
     private enum Phase {
-        /** Another node has no disk. */
+        /** Another node has no disk, or there is no leader to ask for the removal. */
         WAITING,
         /** The cluster removes the node. */
         LEAVING,
@@ -72,7 +72,7 @@ final class MemberFault implements ActiveFault {
     public void tick(long nowNanos) {
         switch (phase) {
             case WAITING -> {
-                if (faults.mayBegin(this)) {
+                if ((!isRemoved || faults.changes.hasLeader()) && faults.mayBegin(this)) {
                     beganNanos = nowNanos;
                     begin(nowNanos);
                 }
@@ -88,7 +88,7 @@ final class MemberFault implements ActiveFault {
             case ERASING -> erase(nowNanos);
             case AWAY -> {
                 boolean isBack = !isRemoved || nowNanos - beganNanos >= awayNanos;
-                if (isBack && nowNanos - phaseNanos >= ALONE_NANOS) {
+                if (isBack && nowNanos - phaseNanos >= ALONE_NANOS && faults.changes.hasLeader()) {
                     data.admit();
                     faults.changes.begin(
                             isRemoved ? Membership.ADD : Membership.REPLACE, victim.name());

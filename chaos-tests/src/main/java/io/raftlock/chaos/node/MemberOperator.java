@@ -32,6 +32,7 @@ public final class MemberOperator implements MemberChanges, AutoCloseable {
     private final Path errors;
     private final LongConsumer started;
     private final Consumer<Event> events;
+    private final StatusWatcher watcher;
     private @Nullable LineProcess program;
     private volatile Stage stage = Stage.COMPLETE;
 
@@ -47,12 +48,19 @@ public final class MemberOperator implements MemberChanges, AutoCloseable {
             List<String> nodes,
             Path errors,
             LongConsumer started,
-            Consumer<Event> events) {
+            Consumer<Event> events,
+            StatusWatcher watcher) {
         this.host = host;
         this.nodes = List.copyOf(nodes);
         this.errors = errors;
         this.started = started;
         this.events = events;
+        this.watcher = watcher;
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return watcher.leader().isPresent();
     }
 
     @Override

@@ -44,6 +44,9 @@ final class Driver {
     /** Shorter schedules keep their exact timing, and do not wait for {@link #REDIS_IDLE}. */
     private static final Duration LONG_SCHEDULE = Duration.ofMinutes(2);
 
+    /** A call this old delays the next fault, so that outages do not add up to its deadline. */
+    private static final Duration BACKLOG_AGE = Duration.ofSeconds(15);
+
     private static final int MAX_LOAD_PER_PROCESSOR = 6;
 
     private final RunProcesses processes;
@@ -119,8 +122,12 @@ final class Driver {
         Duration length = Duration.ofMillis(schedule.lengthMillis());
         Duration maxPauses = isLongRun() ? length : Duration.ZERO;
         timeline = timelineOf(schedule.steps());
-        timeline.allowPauses(maxPauses, this::isMajorityUp);
+        timeline.allowPauses(maxPauses, this::isMajorityUp, this::hasBacklog);
         until("the faults are over", length.plus(maxPauses).plusSeconds(120), timeline::isOver);
+    }
+
+    private boolean hasBacklog() {
+        return recorder.hasOpenCallFromBefore(System.nanoTime() - BACKLOG_AGE.toNanos());
     }
 
     private boolean isMajorityUp() {

@@ -30,6 +30,8 @@ final class Recorder implements Consumer<Event> {
             calls.put(invoked.call(), invoked);
         } else if (event instanceof Event.Returned returned) {
             answered(returned);
+        } else if (event instanceof Event.ClientEnded ended) {
+            calls.values().removeIf(call -> call.client().equals(ended.client()));
         } else if (event instanceof Event.NodeEnded ended && !ended.wanted()) {
             complaints.incrementAndGet();
         } else if (event instanceof Event.Noted noted && noted.kind().equals(WorkloadSpec.SWEPT)) {
@@ -67,6 +69,11 @@ final class Recorder implements Consumer<Event> {
     /** Whether each kind of call that has ever succeeded has done so since that time. */
     boolean haveAllSucceededSince(long nanos) {
         return lastOkNanos.values().stream().allMatch(last -> last >= nanos);
+    }
+
+    /** Whether a running client still waits for a call that it made before that time. */
+    boolean hasOpenCallFromBefore(long nanos) {
+        return calls.values().stream().anyMatch(call -> call.atNanos() - nanos < 0);
     }
 
     /** Whether a call of this client has succeeded. */

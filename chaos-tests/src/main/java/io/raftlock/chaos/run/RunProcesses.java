@@ -122,7 +122,8 @@ final class RunProcesses implements AutoCloseable {
                         List.copyOf(nodes.keySet()),
                         folder.resolve("members.err"),
                         testBed.cleanup()::process,
-                        events);
+                        events,
+                        watcher);
     }
 
     static List<String> nodeNames(Schedule schedule) {

@@ -168,6 +168,21 @@ class FaultTimelineTest {
     }
 
     @Test
+    void anOverdueStepWaitsUntilTheNewLeaderHasServedTheBacklog() {
+        isMajorityUp = true;
+        FaultTimeline timeline = afterKillingTheLeader(Duration.ofMinutes(1));
+        run(timeline, 6_000);
+
+        hasBacklog = true;
+        leader = Optional.of("n2");
+        run(timeline, 20_000);
+        hasBacklog = false;
+        run(timeline, 21_000);
+
+        assertThat(done).contains("PAUSE of n2 at 20010");
+    }
+
+    @Test
     void plannedOverlapsAreNotPostponed() {
         run(afterKillingTheLeader(Duration.ofMinutes(1)), 2_000);
 
@@ -191,7 +206,7 @@ class FaultTimelineTest {
                         Step.of(0, FaultKind.KILL, Role.LEADER, 1_000),
                         Step.of(500, FaultKind.CLIENT_CUT, Role.CLIENT, 100),
                         Step.of(4_500, FaultKind.PAUSE, Role.LEADER, 100));
-        timeline.allowPauses(maxPauses, () -> isMajorityUp);
+        timeline.allowPauses(maxPauses, () -> isMajorityUp, () -> hasBacklog);
         run(timeline, 0);
         leader = Optional.empty();
         return timeline;
@@ -207,6 +222,7 @@ class FaultTimelineTest {
     private boolean mayBeAbandoned = true;
     private boolean isDone = true;
     private boolean isMajorityUp;
+    private boolean hasBacklog;
     private long nowMillis;
 
     private void run(FaultTimeline timeline, long untilMillis) {

@@ -34,6 +34,12 @@ class MemberFaultTest {
     private final class Changes implements MemberChanges {
         private boolean isAccepted;
         private boolean isComplete;
+        private boolean hasLeader = true;
+
+        @Override
+        public boolean hasLeader() {
+            return hasLeader;
+        }
 
         @Override
         public void begin(Membership change, String node) {
@@ -155,6 +161,24 @@ class MemberFaultTest {
         assertThat(fault.isDone()).isTrue();
         assertThat(fault.end()).contains("n1 was replaced");
         assertThat(hosts.get(0).requireData().isSettled()).isTrue();
+    }
+
+    @Test
+    void eachChangeIsRequestedOnceThereIsALeader() {
+        changes.hasLeader = false;
+        ActiveFault fault = faults.removeAndAdd(hosts.get(0), HOLD_MILLIS);
+        pass(1_000, fault);
+        assertThat(done).isEmpty();
+        changes.hasLeader = true;
+        pass(20, fault);
+
+        changes.isComplete = true;
+        changes.hasLeader = false;
+        pass(60_000, fault);
+        assertThat(done).containsExactly("REMOVE n1", "kill n1", "start n1 empty");
+        changes.hasLeader = true;
+        pass(20, fault);
+        assertThat(done).last().isEqualTo("ADD n1");
     }
 
     @Test
