@@ -257,6 +257,47 @@ class LeaderSearchTest extends SimulatedClient {
     }
 
     @ParameterizedTest
+    @ValueSource(longs = {400, 800, 1_500, 4_000})
+    void aLeaderThatConnectsMoreSlowlyThanItsFollowersIsReached(long delayMillis) {
+        Duration delay = Duration.ofMillis(delayMillis);
+        cluster.elect(2);
+        cluster.nodes.get(2).connectDelay = delay;
+
+        CompletableFuture<LockGrant> future = lock.acquireAsync();
+
+        assertThat(timeUntilDone(future, Duration.ofMinutes(1))).isLessThan(delay.plusMillis(50));
+        assertThat(valueOf(future).isHeld()).isTrue();
+        assertThat(cluster.connections()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aHolderKeepsItsLockIfTheNextLeaderConnectsSlowly(int leader) {
+        LockGrant grant = grant();
+        cluster.nodes.get(leader).connectDelay = Duration.ofMillis(1_500);
+
+        cluster.cutConnections();
+        cluster.elect(leader);
+        loop.advance(TTL.multipliedBy(2));
+
+        assertThat(grant.isHeld()).isTrue();
+    }
+
+    @Test
+    void anUnreachableLeaderDoesNotDelayTheSearchForItsSuccessor() {
+        cluster.elect(2);
+        cluster.nodes.get(2).unreachable = true;
+        CompletableFuture<LockGrant> future = lock.acquireAsync();
+        loop.advance(Duration.ofSeconds(1));
+
+        cluster.elect(1);
+        cluster.nodes.forEach(ScriptedCluster.Node::nameLeader);
+
+        assertThat(timeUntilDone(future, TTL)).isLessThan(Duration.ofMillis(600));
+        assertThat(valueOf(future).isHeld()).isTrue();
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = {310, 450, 700})
     void aClusterThatIsFarAwayIsFoundAndServes(long oneWayMillis) {
         Duration oneWay = Duration.ofMillis(oneWayMillis);

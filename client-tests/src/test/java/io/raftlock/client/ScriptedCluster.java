@@ -15,6 +15,7 @@ import io.raftlock.server.memory.MemoryLog;
 import io.raftlock.server.simulation.Scheduler;
 import io.raftlock.server.simulation.VirtualNode;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -99,6 +100,9 @@ final class ScriptedCluster implements Transport, Scheduler {
 
         /** No packet comes through, not even the first. */
         boolean unreachable;
+
+        /** The extra time that connecting takes, as for a TLS handshake with a busy node. */
+        Duration connectDelay = Duration.ZERO;
 
         /** Leads no more and does not know it: whatever it proposes gets no majority. */
         boolean deposed;
@@ -315,7 +319,12 @@ final class ScriptedCluster implements Transport, Scheduler {
     public Connection connect(Address address, Listener listener) {
         connects.add(address);
         Wire connection = new Wire(listener);
-        schedule(() -> connection.open(address), latencyNanos);
+        long delayNanos =
+                nodes.stream()
+                        .filter(node -> node.address.equals(address))
+                        .mapToLong(node -> node.connectDelay.toNanos())
+                        .sum();
+        schedule(() -> connection.open(address), latencyNanos + delayNanos);
         return connection;
     }
 

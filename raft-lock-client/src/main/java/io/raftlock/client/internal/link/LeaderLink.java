@@ -314,8 +314,8 @@ public final class LeaderLink {
     }
 
     /**
-     * Uses the first node to answer, and drops the others. If the winner may be a load balancer, a
-     * pending attempt to reach a reported leader is kept, because a balancer answers sooner than a
+     * Uses the first node to answer, and drops the others. A pending attempt to reach a reported
+     * leader is kept, because a follower or a load balancer may always answer sooner than a busy or
      * distant leader.
      */
     private void adopt(Attempt winner) {
@@ -329,8 +329,7 @@ public final class LeaderLink {
         }
         balancerAddress = endpoints.isFront(winner.address) ? winner.address : null;
         for (Attempt lateAttempt : List.copyOf(lateAttempts)) {
-            if (lateAttempt.trigger != Trigger.LEADER_HINT
-                    || !endpoints.mayBeBehind(lateAttempt.address, winner.address)) {
+            if (lateAttempt.trigger != Trigger.LEADER_HINT) {
                 lateAttempts.remove(lateAttempt);
                 lateAttempt.end();
             }
