@@ -53,10 +53,7 @@ final class Controls {
                             "A_RESIZE_WAITS_UNTIL_THE_SEMAPHORE_IS_FREE",
                             List.of(11)),
                     new Control("control-latches", "A_LATCH_OPENS_EARLY", List.of(21)),
-                    new Control(
-                            "control-sets",
-                            "A_SET_IS_GRANTED_THOUGH_ONE_OF_ITS_LOCKS_IS_TAKEN",
-                            List.of(11)),
+                    new Control("control-sets", "A_SET_OMITS_ITS_LAST_LOCK", List.of(11)),
                     new Control("control-sets", "A_DETACHED_HOLD_ENDS_AT_ONCE", List.of(11, 20)),
                     new Control("control-disk", "WIPED_NODES_VOTE_AGAIN", List.of(2, 3, 5, 8)),
                     new Control(

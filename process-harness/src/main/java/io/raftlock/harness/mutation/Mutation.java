@@ -17,10 +17,18 @@ public enum Mutation {
             "if (false) {"),
     A_CANCEL_DOES_NOT_END_A_HOLD(
             "lock/LockCommands", "claims.cancelHold(position, session, hold);", ""),
+
+    /** The grant tolerates the missing session, as the node would otherwise exit. */
     WAITS_OUTLIVE_THEIR_SESSION(
             "lock/Claims",
             "stopWaiting(session, claim); awaited",
-            "session.removeWait(claim); awaited"),
+            "session.removeWait(claim); awaited",
+            "Session session = sessions.get(waiter.session()); session.removeWait(waiter);",
+            """
+            Session session = sessions.find(waiter.session());
+            if (session == null || !session.waits().contains(waiter)) return grant;
+            session.removeWait(waiter);
+            """),
     AN_EXPIRY_IS_NOT_CHECKED_AGAIN(
             "lock/SessionCommands",
             "if (session == null || session.lastCommand() != expire.lastCommand()) {",
@@ -125,6 +133,12 @@ public enum Mutation {
 
     A_SET_IS_GRANTED_THOUGH_ONE_OF_ITS_LOCKS_IS_TAKEN(
             "lock/Locks", "!isNextElsewhere(next, current.name())", "false"),
+
+    /** Gives a lock two holders while the state stays consistent, so no node notices and exits. */
+    A_SET_OMITS_ITS_LAST_LOCK(
+            "lock/Claim",
+            "return lock.names();",
+            "return lock.names().subList(0, Math.max(1, lock.names().size() - 1));"),
     A_RELEASE_FREES_ONE_LOCK_OF_A_SET(
             "lock/Locks",
             "holdEnded(ended); for (LockName name : claim.names()) {",

@@ -166,6 +166,7 @@ enum Narrowed {
                     A_HOLD_IS_EXTENDED_AFTER_ITS_END ->
                     SHARED_LOCKS;
             case A_SET_IS_GRANTED_THOUGH_ONE_OF_ITS_LOCKS_IS_TAKEN,
+                    A_SET_OMITS_ITS_LAST_LOCK,
                     A_RELEASE_FREES_ONE_LOCK_OF_A_SET,
                     A_SHORTEST_HOLD_ENDS_WITH_ITS_SESSION,
                     A_DETACHED_HOLD_ENDS_AT_ONCE,
