@@ -9,6 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Finding the leader, and finding it again. */
@@ -281,6 +283,81 @@ class LeaderSearchTest extends SimulatedClient {
         loop.advance(TTL.multipliedBy(2));
 
         assertThat(grant.isHeld()).isTrue();
+    }
+
+    /** Gives 50 clients a lock each, and spreads their keep-alives over one period. */
+    private List<LockGrant> grantsOfManyClients() {
+        List<LockGrant> grants = new ArrayList<>();
+        for (int seed = 1; seed <= 50; seed++) {
+            CompletableFuture<LockGrant> future = newClient(seed).lock("k" + seed).acquireAsync();
+            loop.advance(PERIOD.dividedBy(50));
+            grants.add(valueOf(future));
+        }
+        loop.advance(TTL);
+        cluster.connects.clear();
+        return grants;
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1_000, 1_500, 2_000, 2_500, 3_000, 3_500})
+    void holdersKeepTheirLocksIfTheLeaderPausesAndAllOtherNodesConnectSlowly(long delayMillis) {
+        List<LockGrant> grants = grantsOfManyClients();
+        cluster.nodes
+                .subList(1, 3)
+                .forEach(node -> node.connectDelay = Duration.ofMillis(delayMillis));
+
+        cluster.nodes.get(0).silent = true;
+        loop.advance(Duration.ofSeconds(1));
+        cluster.elect(1);
+        loop.advance(TTL.multipliedBy(2));
+
+        assertThat(grants.stream().filter(LockGrant::isHeld).count()).isEqualTo(grants.size());
+        assertThat(cluster.nodes.get(1).connections).hasSameSizeAs(grants);
+        assertThat(cluster.nodes.get(2).connections).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2_000, 3_000, 3_500, 4_000, 4_500, 5_000})
+    void holdersKeepTheirLocksIfConnectionsToTheLeaderAreStuckForAWhile(long stuckMillis) {
+        List<LockGrant> grants = grantsOfManyClients();
+
+        cluster.nodes.get(0).silent = true;
+        cluster.cutConnections();
+        loop.advance(Duration.ofMillis(stuckMillis));
+        cluster.speakAgain();
+        loop.advance(TTL.multipliedBy(2));
+
+        assertThat(grants.stream().filter(LockGrant::isHeld).count()).isEqualTo(grants.size());
+        assertThat(cluster.connections()).isEqualTo(grants.size());
+    }
+
+    @Test
+    void aLeaderWhoseConnectionsAreStuckIsRedialedAtLeastEveryTwoSeconds() {
+        ScriptedCluster.Node leader = cluster.nodes.get(0);
+        leader.silent = true;
+        lock.acquireAsync();
+        loop.advance(Duration.ofSeconds(2));
+
+        for (int round = 0; round < 100; round++) {
+            cluster.connects.clear();
+            loop.advance(Duration.ofMillis(2_050));
+            assertThat(cluster.connects).as("round %d", round).contains(leader.address);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {800, 1_500, 3_000, 4_500})
+    void aLeaderThatConnectsSlowlyGetsAboutOneConnectionASecondFromEachClient(long delayMillis) {
+        List<LockGrant> grants = grantsOfManyClients();
+        ScriptedCluster.Node leader = cluster.nodes.get(0);
+        leader.connectDelay = Duration.ofMillis(delayMillis);
+
+        cluster.cutConnections();
+        loop.advance(TTL.multipliedBy(2));
+
+        assertThat(grants).allMatch(LockGrant::isHeld);
+        assertThat(cluster.connects.stream().filter(leader.address::equals).count())
+                .isLessThanOrEqualTo(grants.size() * (2 + delayMillis / 1_000));
     }
 
     @Test

@@ -95,10 +95,10 @@ public final class LeaderLink {
     private final CredentialsCheck credentialsCheck;
 
     /**
-     * The attempts whose handshake is overdue. They stay open while the search continues, because
-     * their nodes may still answer.
+     * The unfinished handshakes other than the current attempt's. They continue until the leader is
+     * found, because starting over with a slow node would take just as long again.
      */
-    private final List<Attempt> lateAttempts = new ArrayList<>();
+    private final List<Attempt> pendingAttempts = new ArrayList<>();
 
     private @Nullable Attempt currentAttempt;
 
@@ -292,7 +292,7 @@ public final class LeaderLink {
             currentAttempt.end();
             currentAttempt = null;
         }
-        closeLateAttempts();
+        closePendingAttempts();
     }
 
     private void endPause() {
@@ -302,9 +302,9 @@ public final class LeaderLink {
         }
     }
 
-    private void closeLateAttempts() {
-        lateAttempts.forEach(Attempt::end);
-        lateAttempts.clear();
+    private void closePendingAttempts() {
+        pendingAttempts.forEach(Attempt::end);
+        pendingAttempts.clear();
     }
 
     private void connectTo(Address address, Trigger trigger) {
@@ -314,25 +314,28 @@ public final class LeaderLink {
     }
 
     /**
-     * Uses the first node to answer, and drops the others. A pending attempt to reach a reported
-     * leader is kept, because a follower or a load balancer may always answer sooner than a busy or
-     * distant leader.
+     * Switches to a node that has completed its handshake. Only a reported leader displaces a node
+     * that is already in use and may yet prove to be the leader.
      */
     private void adopt(Attempt winner) {
         boolean wasUp = isUp();
-        if (lateAttempts.remove(winner)) {
-            if (currentAttempt != null) {
+        if (pendingAttempts.remove(winner)) {
+            if (wasUp && winner.trigger != Trigger.LEADER_HINT) {
+                winner.end();
+                return;
+            }
+            if (currentAttempt != null && currentAttempt.connection.isHandshakeDone()) {
                 currentAttempt.end();
+            } else if (currentAttempt != null) {
+                pendingAttempts.add(currentAttempt);
             }
             endPause();
             currentAttempt = winner;
         }
         balancerAddress = endpoints.isFront(winner.address) ? winner.address : null;
-        for (Attempt lateAttempt : List.copyOf(lateAttempts)) {
-            if (lateAttempt.trigger != Trigger.LEADER_HINT) {
-                lateAttempts.remove(lateAttempt);
-                lateAttempt.end();
-            }
+        for (Attempt duplicate : pendingAttemptsTo(winner.address)) {
+            pendingAttempts.remove(duplicate);
+            duplicate.end();
         }
         endpoints.succeeded(winner.address);
         if (wasUp) {
@@ -344,12 +347,19 @@ public final class LeaderLink {
         }
     }
 
+    private List<Attempt> pendingAttemptsTo(Address address) {
+        return pendingAttempts.stream().filter(attempt -> attempt.address.equals(address)).toList();
+    }
+
     private void tryNextInParallel(Attempt attempt, String reason) {
         long now = loop.nanoTime();
         endpoints.failed(attempt.address, reason, now);
+        if (attempt != currentAttempt) {
+            return;
+        }
         LOG.debug("trying the next node in parallel with {}: {}", attempt.address, reason);
         currentAttempt = null;
-        lateAttempts.add(attempt);
+        pendingAttempts.add(attempt);
         searchLog.recordFailure(now);
         continueSearch(attempt, null);
     }
@@ -360,11 +370,15 @@ public final class LeaderLink {
     }
 
     private void abandon(Attempt attempt, String reason) {
-        endpoints.failed(attempt.address, reason, loop.nanoTime());
+        boolean wasPending = pendingAttempts.remove(attempt);
+        // Only the last of several attempts counts, or their timeouts would keep hints ignored.
+        if (!wasPending || pendingAttemptsTo(attempt.address).isEmpty()) {
+            endpoints.failed(attempt.address, reason, loop.nanoTime());
+        }
         if (attempt.isConfirmedLeader && attempt.connection.isBroken()) {
             redials.leaderLost(loop.nanoTime());
         }
-        if (lateAttempts.remove(attempt)) {
+        if (wasPending) {
             attempt.end();
         } else {
             leave(attempt, reason, null);
@@ -455,12 +469,17 @@ public final class LeaderLink {
                         nanos);
     }
 
-    /** Adds the reported leader to the known nodes, and returns whether to connect to it now. */
+    /**
+     * Adds the reported leader to the known nodes, and returns whether to connect to it now. An
+     * earlier attempt may be stuck for good, so it prevents another only if a load balancer is the
+     * likelier route.
+     */
     private boolean mayFollowHint(Address hint, Address reporterAddress) {
         endpoints.learn(hint);
         return !hint.equals(reporterAddress)
                 && hintsInARow < MAX_HINTS_IN_A_ROW
-                && lateAttempts.stream().noneMatch(lateAttempt -> lateAttempt.address.equals(hint))
+                && (pendingAttemptsTo(hint).isEmpty()
+                        || !endpoints.mayBeBehind(hint, reporterAddress))
                 && !endpoints.failedWithin(hint, AVOID_FAILED_NANOS, loop.nanoTime());
     }
 
@@ -676,7 +695,7 @@ public final class LeaderLink {
 
         void confirmLeader() {
             hintsInARow = 0;
-            closeLateAttempts();
+            closePendingAttempts();
             redials.stop();
             endpoints.clearMissedLeaders();
             if (!isConfirmedLeader) {

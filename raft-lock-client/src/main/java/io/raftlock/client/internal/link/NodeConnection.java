@@ -201,6 +201,10 @@ final class NodeConnection implements Transport.Listener {
         owner.onHandshakeDone(welcome.nodeId());
     }
 
+    boolean isHandshakeDone() {
+        return isHandshakeDone;
+    }
+
     /** Whether the handshake completed more than one silence timeout ago. */
     boolean isOlderThanSilenceTimeout() {
         return isOlderThan(silenceNanos);
