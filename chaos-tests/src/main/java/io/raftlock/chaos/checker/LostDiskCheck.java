@@ -3,8 +3,13 @@ package io.raftlock.chaos.checker;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.NodeSeen;
 import io.raftlock.chaos.history.Event.Noted;
+import io.raftlock.chaos.history.FaultInterval;
+import io.raftlock.chaos.schedule.FaultKind;
 
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -14,6 +19,16 @@ import java.util.Set;
 final class LostDiskCheck extends Check {
     /** Part of the refusal that tells operators what to do. */
     private static final String INSTRUCTION = "replace";
+
+    private static final String IO_ERROR = "Input/output error";
+
+    /** The faults that make a disk fail, each with the error that a node then reports. */
+    private static final Map<String, String> DISK_ERRORS =
+            Map.of(
+                    FaultKind.DISK_FULL.name(), "the disk is full",
+                    FaultKind.SYNC_ERROR.name(), IO_ERROR,
+                    FaultKind.DEAD_DISK.name(), IO_ERROR,
+                    FaultKind.POWER_CUT.name(), IO_ERROR);
 
     LostDiskCheck() {
         super(
@@ -27,17 +42,22 @@ final class LostDiskCheck extends Check {
     @Override
     void run(Evidence evidence, Findings findings) {
         Set<String> empty = new HashSet<>();
+        Map<String, Long> startNanos = new HashMap<>();
         for (Event event : evidence.history().events()) {
             if (event instanceof Event.NodeStarted started) {
                 empty.remove(started.node());
+                startNanos.put(started.node(), started.atNanos());
             } else if (event instanceof Noted noted && noted.kind().equals(Noted.EMPTY_DISK)) {
                 findings.examined();
                 empty.add(noted.where());
             } else if (event instanceof Event.MemberChange change) {
                 empty.remove(change.node());
             } else if (event instanceof Noted noted && noted.kind().equals(Noted.REFUSED)) {
-                findings.examined();
-                checkText(noted, findings);
+                long since = startNanos.getOrDefault(noted.where(), noted.atNanos());
+                if (!reportsInjectedError(noted, since, evidence.history().faults())) {
+                    findings.examined();
+                    checkText(noted, findings);
+                }
             } else if (event instanceof NodeSeen seen && participates(seen)) {
                 // Report it once for each start.
                 if (empty.remove(seen.node())) {
@@ -57,6 +77,19 @@ final class LostDiskCheck extends Check {
                 "%s participates although it lost its disk: %s in term %d, entry %d"
                         .formatted(seen.node(), seen.role(), seen.term(), seen.appliedIndex()),
                 seen.atNanos());
+    }
+
+    /**
+     * Whether the node exited with the error that a fault injected into its disk since it started.
+     * Such an exit has the code of a refusal, but replacing the member would be the wrong advice.
+     */
+    private static boolean reportsInjectedError(
+            Noted exit, long startNanos, List<FaultInterval> faults) {
+        return faults.stream()
+                .filter(fault -> fault.targets().contains(exit.where()))
+                .filter(fault -> fault.touches(startNanos, exit.atNanos()))
+                .map(fault -> DISK_ERRORS.get(fault.kind()))
+                .anyMatch(error -> error != null && exit.text().contains(error));
     }
 
     private static void checkText(Noted refused, Findings findings) {

@@ -9,6 +9,8 @@ import io.raftlock.chaos.history.Event.Noted;
 import io.raftlock.chaos.history.Event.Stage;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.Set;
@@ -57,6 +59,47 @@ class NodeLifeChecksTest {
         assertThat(lostDisks()).isEmpty();
         run.event(new Noted(30 * MILLI, Noted.REFUSED, "n1", "port 9000 is in use"));
         assertThat(lostDisks()).singleElement().asString().contains("port 9000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DISK_FULL, the disk is full",
+        "SYNC_ERROR, Input/output error",
+        "DEAD_DISK, Input/output error",
+        "POWER_CUT, Input/output error"
+    })
+    void aNodeWhoseNewDiskFailsReportsThatFailure(String kind, String error) {
+        // The exit is noticed after the fault has ended.
+        starts(true, 10)
+                .fault(1, kind, "n1", 15, 18, "failed")
+                .event(new Noted(20 * MILLI, Noted.REFUSED, "n1", "cannot be used: " + error));
+        assertThat(lostDisks()).isEmpty();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "another node, DISK_FULL, n2, 15, 18, the disk is full",
+        "before the start, DISK_FULL, n1, 5, 8, the disk is full",
+        "after the exit, DISK_FULL, n1, 25, 28, the disk is full",
+        "a disk that works, SLOW_DISK, n1, 15, 18, the disk is full",
+        "another disk error, DEAD_DISK, n1, 15, 18, the disk is full",
+        "no disk error, DISK_FULL, n1, 15, 18, port 9000 is in use"
+    })
+    void aFaultExplainsOnlyTheErrorThatItCaused(
+            String name, String kind, String target, long from, long to, String text) {
+        starts(true, 1);
+        starts(true, 10)
+                .fault(1, kind, target, from, to, "failed")
+                .event(new Noted(20 * MILLI, Noted.REFUSED, "n1", text));
+        assertThat(lostDisks()).singleElement().asString().contains(text);
+    }
+
+    @Test
+    void aNodeWhoseNewDiskFailsStillMustNotParticipate() {
+        starts(true, 10)
+                .fault(1, "DISK_FULL", "n1", 15, 25, "failed")
+                .seen("n1", "FOLLOWER", 3, 9, "", 20);
+        assertThat(lostDisks()).singleElement().asString().contains("participates");
     }
 
     @Test
