@@ -166,6 +166,13 @@ final class RedissonLocks implements Workload {
     @Override
     public void releaseAll() {
         redis.disconnect();
+    }
+
+    /**
+     * Stops Redisson's threads, for tests. A client process exits without this call: Redisson stops
+     * its timer before its connections, and logs an error if a handshake completes in between.
+     */
+    void shutDown() {
         if (client != null) {
             client.shutdown();
         }
