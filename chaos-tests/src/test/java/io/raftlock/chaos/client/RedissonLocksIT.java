@@ -26,7 +26,7 @@ class RedissonLocksIT {
 
     /** The workload's port is fixed, so each node gets a loopback address of its own. */
     private static final List<String> ADDRESSES =
-            Stream.of("127.93.0.1", "127.93.0.2", "127.93.0.3")
+            Stream.of("127.0.93.1", "127.0.93.2", "127.0.93.3")
                     .map(host -> host + ":" + Network.REDIS_PORT)
                     .toList();
 
