@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.raftlock</groupId>
   <artifactId>raft-lock</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>raft-lock</name>
   <description>A distributed lock service on Raft, with fencing tokens.</description>
