@@ -8,6 +8,7 @@ fi
 export DEBIAN_FRONTEND=noninteractive SYSTEMD_PAGER=
 # Emulation is slow.
 patience_seconds=600
+data=/var/lib/raft-lock/data
 quick_start='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -Xverify:none'
 
 failed() {
@@ -35,14 +36,33 @@ property() {
 }
 
 # Prints the response to a request. Each command would start a JVM, which takes far longer.
-http() {
-    local method=$1 path=$2 body=${3-}
+request() {
+    local port=$1 method=$2 path=$3 body=${4-}
     {
-        printf '%s\r\n' "$method /v1/$path HTTP/1.1" 'Host: 127.0.0.1:7601' 'Connection: close' \
+        printf '%s\r\n' "$method $path HTTP/1.1" "Host: 127.0.0.1:$port" 'Connection: close' \
             'Content-Type: application/json' "Content-Length: ${#body}" '' >&3
         printf %s "$body" >&3
         timeout 60 cat <&3
-    } 2>/dev/null 3<>/dev/tcp/127.0.0.1/7601 || true
+    } 2>/dev/null 3<>"/dev/tcp/127.0.0.1/$port" || true
+}
+
+http() {
+    request 7601 "$1" "/v1/$2" "${3-}"
+}
+
+has_health() {
+    [[ $(request 7501 GET /health) == "HTTP/1.1 $1"* ]]
+}
+
+# Makes has_logged ignore the lines so far.
+mark_journal() {
+    journalctl --sync
+    cursor=$(journalctl --lines 1 --output cat --show-cursor | sed -n 's/^-- cursor: //p')
+}
+
+# Usage: has_logged PATTERN [TIMES]
+has_logged() {
+    (($(journalctl --unit raft-lock --after-cursor "$cursor" --output cat | grep -cE -- "$1") >= ${2-1}))
 }
 
 # Prints a string field of the JSON on its input, or fails.
@@ -68,6 +88,18 @@ check_locks() {
     token=$(http POST acquire "{\"session\": \"$session\", \"requestId\": 1, \"name\": \"after-$last\"}" | field token)
     ((token > last))
     echo "$token" >>tokens
+}
+
+kill_node() {
+    local pid
+    pid=$(property raft-lock MainPID)
+    ((pid > 0))
+    kill -9 "$pid"
+    await test ! -d "/proc/$pid"
+}
+
+is_between_starts() {
+    [[ $(property raft-lock SubState) == auto-restart ]]
 }
 
 install_package() {
@@ -108,11 +140,14 @@ check_upgrade() {
 }
 
 check_purge() {
+    echo 'port: 1' >>/etc/raft-lock/node.yaml
+    kill_node
+    await is_between_starts
     dpkg --purge raft-lock >/dev/null
-    [[ $(property raft-lock MainPID) == 0 && -d /var/lib/raft-lock/data ]]
+    [[ $(property raft-lock ActiveState) != activ* && -d $data && ! -e /run/raft-lock ]]
     rm -r /var/lib/raft-lock
     userdel raft-lock
-    passed "purge"
+    passed "purge of a node that keeps failing"
 }
 
 check_node() {
@@ -131,11 +166,149 @@ check_node() {
     [[ $(property raft-lock MainPID) == "$pid" ]]
     passed "reload and SIGHUP"
 
-    kill -9 "$pid"
-    await test ! -d "/proc/$pid"
+    kill_node
     check_locks
     [[ $(property raft-lock NRestarts) == 1 ]]
     passed "kill -9"
+}
+
+# Usage: check_healing MESSAGE TIMES COMMAND... The node must fail that often with the message, and serve
+# again once the command has removed the cause.
+check_healing() {
+    await has_logged "$1" "$2"
+    "${@:3}"
+    check_locks
+}
+
+# Restarts the node with this line as its environment file.
+restart_with() {
+    echo "$1" >/etc/default/raft-lock
+    mark_journal
+    systemctl restart raft-lock
+}
+
+assign_address() {
+    printf '[Match]\nName=lo\n[Network]\nAddress=%s/32\nKeepConfiguration=yes\n' "$1" >/etc/systemd/network/lo.network
+    systemctl start systemd-networkd
+}
+
+add_host() {
+    echo "$*" >>/etc/hosts
+}
+
+check_temporary_causes() {
+    restart_with RAFT_LOCK_CLIENT_ADDRESS=10.77.0.1:7401
+    check_healing 'this machine does not have that address' 2 assign_address 10.77.0.1
+    passed "late address"
+
+    restart_with RAFT_LOCK_CLIENT_ADDRESS=late.example:7401
+    check_healing 'late.example does not resolve' 2 add_host 127.0.0.1 late.example
+    passed "late name"
+
+    # The file system reserves some blocks for root, so the journal and these checks keep working.
+    fallocate --length $(($(df --block-size 1 --output=avail / | tail -n 1) + (64 << 20))) filler
+    restart_with ''
+    check_healing 'free up space' 2 rm filler
+    [[ -z $(find /tmp /var/tmp /var/lib/raft-lock -name 'raft-lock-scratch-*') ]]
+    passed "full disk"
+}
+
+check_wrong_configuration() {
+    echo 'port: 1' >>/etc/raft-lock/node.yaml
+    restart_with ''
+    await has_logged 'status=2/'
+    check_healing 'node.yaml:[0-9]+: port: unknown key' 1 sed -i /^port:/d /etc/raft-lock/node.yaml
+    passed "wrong configuration"
+
+    # Under emulation, only a JVM that does not start fails quickly enough to reach a start limit.
+    rm -f /var/cache/raft-lock/*.jsa
+    restart_with RAFT_LOCK_JAVA_OPTS=-XX:+NoSuchOption
+    await has_logged 'Unrecognized VM option' 12
+    # Each of these starts has begun to write a class-data archive, and was stopped.
+    (($(find /var/cache/raft-lock -mindepth 1 -maxdepth 1 | wc -l) <= 3)) || failed "$(ls /var/cache/raft-lock)"
+    : >/etc/default/raft-lock
+    check_locks
+    passed "twelve failed starts in a row"
+}
+
+check_deleted_log_file() {
+    local pid
+    pid=$(property raft-lock MainPID)
+    mark_journal
+    rm "$data"/log/*.log
+    await has_logged 'WARN.*write-ahead'
+    check_locks
+    has_health 200
+    [[ $(property raft-lock MainPID) == "$pid" ]]
+    kill_node
+    check_locks
+    passed "deleted write-ahead file"
+}
+
+# The node has no data, and must wait for some.
+check_no_bootstrap() {
+    await has_logged 'delete /run/raft-lock/had-data'
+    await has_logged 'has no data and finds no member' 2
+    has_health 503
+    [[ ! -e $data/membership ]]
+}
+
+check_deleted_data() {
+    local pid session
+    pid=$(property raft-lock MainPID)
+    session=$(http POST open-session '{"ttlMillis": 3600000}' | field session)
+    rm -r "$data"
+    patience_seconds=20 await has_health 503
+    [[ $(http POST acquire "{\"session\": \"$session\", \"requestId\": 1, \"name\": \"lost\"}") != *'"token"'* ]]
+    RAFT_LOCK_CACHE_DIR=none raft-lock check n1 --timeout 60s >check.log 2>&1 && failed "$(cat check.log)"
+    RAFT_LOCK_CACHE_DIR=none raft-lock backup rescued.backup --timeout 60s >/dev/null
+    [[ $(property raft-lock MainPID) == "$pid" ]]
+    passed "deleted data directory: $(tail -n 1 check.log)"
+
+    mark_journal
+    kill_node
+    check_no_bootstrap
+    passed "no bootstrap after a crash without data"
+}
+
+check_emptied_while_failing() {
+    systemctl stop raft-lock
+    systemctl start raft-lock
+    : >tokens
+    check_locks
+    passed "bootstrap after systemctl stop"
+
+    # The service forgets that it has had data, and must notice that again before it is refused.
+    systemctl stop raft-lock
+    restart_with RAFT_LOCK_CLIENT_ADDRESS=later.example:7401
+    await has_logged 'later.example does not resolve'
+    mv "$data" /var/lib/raft-lock/aside
+    add_host 127.0.0.1 later.example
+    check_no_bootstrap
+    systemctl stop raft-lock
+    rm -rf "$data"
+    mv /var/lib/raft-lock/aside "$data"
+    passed "no bootstrap after a failing node was emptied"
+}
+
+crc32c() {
+    perl -0777 -ne '$crc = 0xffffffff;
+        for (unpack "C*") { $crc ^= $_; $crc = ($crc >> 1) ^ ($crc & 1 ? 0x82f63b78 : 0) for 1 .. 8 }
+        printf "%08x", $crc ^ 0xffffffff'
+}
+
+# A real removal would take a second node, which is too much for the emulated processor.
+check_removed() {
+    sed -i '/^crc32c=/d; s/^state=.*/state=removed/' "$data/membership"
+    sed -i "\$a crc32c=$(crc32c <"$data/membership")" "$data/membership"
+    restart_with ''
+    await systemctl --quiet is-failed raft-lock
+    # Longer than RestartSec.
+    sleep 10
+    systemctl --quiet is-failed raft-lock
+    [[ $(property raft-lock ExecMainStatus) == 7 && $(property raft-lock NRestarts) == 0 ]]
+    has_logged 'was removed from its cluster'
+    passed "a removed node stays down"
 }
 
 # The program dies of SIGTERM at once. Its child keeps shutting down while the file "busy" exists.
@@ -197,6 +370,14 @@ else
     check_stop scheduler "as documented"
     check_stop scheduler-default "with the default KillMode"
     check_stop scheduler-scope "with a program in another control group"
+    # From here on, only the unit keeps the node from a new bootstrap.
+    sed -i /^bootstrap:/d /etc/raft-lock/node.yaml
+    check_temporary_causes
+    check_wrong_configuration
+    check_deleted_log_file
+    check_deleted_data
+    check_emptied_while_failing
+    check_removed
     echo "All checks passed."
     systemctl poweroff
 fi

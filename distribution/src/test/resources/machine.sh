@@ -19,16 +19,17 @@ unit_value() {
     grep -hs "^$1=" {/etc,/usr/lib}/systemd/system/raft-lock.service | sed "s/^$1=-\?//" || true
 }
 
-# Usage: in_unit_mounts STATE_DIRECTORY COMMAND... Does what ProtectSystem=strict and PrivateTmp do on a
-# machine with one partition and a noexec /tmp.
+# Usage: in_unit_mounts STATE_DIRECTORY RUNTIME_DIRECTORY COMMAND... Does what ProtectSystem=strict and
+# PrivateTmp do on a machine with one partition and a noexec /tmp.
 in_unit_mounts() {
     local mount
     mount --bind "$1" "$1"
+    mount --bind "$2" "$2"
     for mount in / /etc /usr /var /run; do
         mount -o remount,bind,ro "$mount"
     done
     mount -t tmpfs -o noexec tmpfs /tmp
-    exec "${@:2}"
+    exec "${@:3}"
 }
 export -f in_unit_mounts
 
@@ -36,12 +37,13 @@ export -f in_unit_mounts
 # Usage: run_unit [VARIABLE=VALUE]...
 run_unit() (
     user=$(unit_value User)
-    install -d -o "$user" "/var/lib/$(unit_value StateDirectory)"
+    writable=("/var/lib/$(unit_value StateDirectory)" "/run/$(unit_value RuntimeDirectory)")
+    install -d -o "$user" "${writable[@]}"
     umask "$(unit_value UMask)"
     cd /
     [[ $(unit_value ProtectSystem) == strict && $(unit_value PrivateTmp) == yes ]] || exit 99
     # shellcheck disable=SC2046 # split on purpose
-    exec unshare --mount bash -ec 'in_unit_mounts "$@"' - "/var/lib/$(unit_value StateDirectory)" \
+    exec unshare --mount bash -ec 'in_unit_mounts "$@"' - "${writable[@]}" \
         setpriv --reuid "$user" --regid "$user" --init-groups --no-new-privs --bounding-set -all \
         env -i PATH=/usr/bin:/bin JAVA_HOME="$JAVA_HOME" $(unit_value Environment) \
         $(grep -v '^#' "$(unit_value EnvironmentFile)") "$@" $(unit_value "${unit_command:-ExecStart}")

@@ -68,6 +68,7 @@ class ServiceIT {
                 stat -c '%n %U:%G %a' /etc/raft-lock/node.yaml /var/lib/raft-lock
                 find /usr/share/raft-lock ! -user root -o -perm /022 -o ! -perm -004 | diff /dev/null -
                 raft-lock run report --wait 60s -- true
+                test -f /run/raft-lock/had-data
                 unit_command=ExecReload run_unit
                 as_service='setpriv --reuid raft-lock --regid raft-lock --clear-groups'
                 raft-lock backup /var/lib/raft-lock/backup
@@ -80,7 +81,7 @@ class ServiceIT {
                 rm -r /etc/raft-lock/tls
                 bash -c '. /usr/share/bash-completion/completions/raft-lock; complete -p raft-lock'
                 dpkg --no-triggers --purge raft-lock
-                find /etc /usr/bin /usr/share -maxdepth 4 -name 'raft-lock*' | diff /dev/null -
+                find /etc /run /usr/bin /usr/share -maxdepth 4 -name 'raft-lock*' | diff /dev/null -
                 test -f /var/lib/raft-lock/data/identity
                 """);
 
@@ -97,7 +98,7 @@ class ServiceIT {
     }
 
     @Test
-    void theUnitIsValidAndGivesUpOnAWrongConfiguration() throws IOException {
+    void theUnitIsValidAndGivesUpOnlyOnARemovedNode() throws IOException {
         String output =
                 onMachine(
                         Section.of("install.md", "Without the Debian package").script()
@@ -106,7 +107,9 @@ class ServiceIT {
                 systemd-analyze verify $unit 2>&1 | sed -n /raft-lock/p | diff /dev/null -
                 systemd-analyze security --offline=true --threshold=20 $unit
                 run_unit || code=$?
-                unit_value RestartPreventExitStatus | grep -w $code
+                test $code = 2
+                test "$(unit_value RestartPreventExitStatus)" = 7
+                test "$(unit_value StartLimitIntervalSec)" = 0
                 rmdir /var/lib/raft-lock
                 """);
 

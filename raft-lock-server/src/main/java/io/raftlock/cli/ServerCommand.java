@@ -87,9 +87,12 @@ final class ServerCommand implements Callable<Integer> {
     private int serve() throws NodeStartException {
         try {
             ignoreHangup();
-            NodeConfig nodeConfig = configure();
+            DataMarker marker = DataMarker.fromEnvironment();
+            NodeConfig nodeConfig = configure(marker);
             nodeConfig.server().warnings().forEach(LOG::warn);
-            start(nodeConfig).awaitStop();
+            RaftLockServer node = start(nodeConfig);
+            marker.set();
+            node.awaitStop();
             return exitCode;
         } finally {
             LogQueue.SHARED.flush();
@@ -145,11 +148,11 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private NodeConfig configure() {
+    private NodeConfig configure(DataMarker marker) {
         ConfigLoader loader = ConfigLoader.of(config);
         loader.misreadValues().forEach(LOG::warn);
         loader.misspelt(System.getenv().keySet()).forEach(LOG::warn);
-        NodeConfig nodeConfig = loader.node();
+        NodeConfig nodeConfig = marker.guard(loader.node());
         try {
             Preflight.check(nodeConfig);
             Preflight.sentinelWarning(nodeConfig).ifPresent(LOG::warn);

@@ -12,6 +12,7 @@ import io.raftlock.server.raft.storage.DataFiles;
 import io.raftlock.server.raft.storage.Disks;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.server.tls.PeerCertificate;
+import io.raftlock.server.wire.BindFailure;
 import io.raftlock.tls.PemFile;
 
 import java.io.IOException;
@@ -113,14 +114,13 @@ public final class Preflight {
             socket.bind(
                     requiresFreePort ? resolved : new InetSocketAddress(resolved.getAddress(), 0));
         } catch (IOException cannotListen) {
-            String advice =
-                    requiresFreePort
-                            ? "stop the process that uses the port, or set another address"
-                            : "set an address of this machine";
             throw new ConfigException(
                     key,
                     "cannot listen on %s (%s): %s"
-                            .formatted(address, cannotListen.getMessage(), advice));
+                            .formatted(
+                                    address,
+                                    cannotListen.getMessage(),
+                                    BindFailure.remedy(resolved)));
         }
     }
 

@@ -26,6 +26,7 @@ import io.raftlock.server.redis.RedisListener;
 import io.raftlock.server.session.NodeClock;
 import io.raftlock.server.session.TickLoop;
 import io.raftlock.server.tls.NodeTls;
+import io.raftlock.server.wire.BindFailure;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -299,8 +300,12 @@ public final class RaftLockServer implements AutoCloseable {
     private static NodeStartException cannotListen(
             String key, HostPort address, IOException failure) {
         return new NodeStartException(
-                "%s: cannot listen on %s: stop the process that uses the port, or set another address (%s)"
-                        .formatted(key, address, failure.getMessage()),
+                "%s: cannot listen on %s: %s (%s)"
+                        .formatted(
+                                key,
+                                address,
+                                BindFailure.remedy(address.resolve()),
+                                failure.getMessage()),
                 failure);
     }
 

@@ -1,11 +1,15 @@
 package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.RaftLockServer;
+import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.config.NodeConfig;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,6 +93,23 @@ class MainTest {
                     .endsWith("stop the process that uses the port, or set another address");
             assertOnlyFileIs(file);
         }
+    }
+
+    @Test
+    void anAddressThatIsNotAssignedIsNotTakenForAPortInUse() throws IOException {
+        Path file = config("data", TestPorts.unused(), TestPorts.unused());
+        // An address that is reserved for documentation.
+        Files.writeString(file, Files.readString(file).replace("127.0.0.1", "203.0.113.77"));
+
+        assertThat(program.run("server", "--config", file.toString())).isEqualTo(2);
+        assertThat(program.err())
+                .contains("raft-address: cannot listen on", "does not have that address")
+                .doesNotContain("stop the process");
+        NodeConfig config = ConfigLoader.of(file).node();
+        assertThatThrownBy(() -> RaftLockServer.start(config, (message, cause) -> {}))
+                .hasMessageContaining("does not have that address")
+                .hasMessageNotContaining("stop the process");
+        assertOnlyFileIs(file);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.raftlock.server.config;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -52,6 +53,13 @@ public final class NodeConfig {
     /** Whether the node may take part in bootstrapping a new cluster when it has no data. */
     public boolean mayBootstrap() {
         return get(ConfigKeys.BOOTSTRAP);
+    }
+
+    /** Returns this configuration with {@code bootstrap: false}. Internal, not public API. */
+    public NodeConfig withoutBootstrap() {
+        Map<String, Object> changed = new HashMap<>(settings);
+        changed.put(ConfigKeys.BOOTSTRAP.name(), false);
+        return new NodeConfig(server, changed);
     }
 
     /**

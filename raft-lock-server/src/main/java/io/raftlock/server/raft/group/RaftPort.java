@@ -7,9 +7,11 @@ import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.membership.GroupSettings;
 import io.raftlock.server.raft.transport.NettyRpcServer;
 import io.raftlock.server.raft.transport.TransportSettings;
+import io.raftlock.server.wire.BindFailure;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 
 /** Opens the port on which a node listens to its peers. */
@@ -28,12 +30,15 @@ final class RaftPort {
         try {
             server.bind();
             return server;
-        } catch (BindException portInUse) {
+        } catch (BindException failure) {
+            InetSocketAddress address = new InetSocketAddress(host, self.raftPort());
+            String problem =
+                    BindFailure.isAssigned(address)
+                            ? "is in use: stop the other process, or give this node another port in"
+                                    + " all configurations"
+                            : "cannot be opened: " + BindFailure.remedy(address);
             throw new NodeStartException(
-                    ("the Raft port %s:%d is in use: stop the other process, or give this "
-                                    + "node another port in all configurations")
-                            .formatted(host, self.raftPort()),
-                    portInUse);
+                    "the Raft port %s:%d %s".formatted(host, self.raftPort(), problem), failure);
         } catch (IOException failure) {
             throw new NodeStartException(
                     "the Raft port cannot be opened: %s".formatted(failure.getMessage()), failure);
