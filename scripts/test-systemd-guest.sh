@@ -62,7 +62,7 @@ mark_journal() {
 
 # Usage: has_logged PATTERN [TIMES]
 has_logged() {
-    (($(journalctl --unit raft-lock --after-cursor "$cursor" --output cat | grep -cE -- "$1") >= ${2-1}))
+    (($(journalctl --unit raft-lock --after-cursor "$cursor" --output cat | grep -cE -- "$1" || true) >= ${2-1}))
 }
 
 # Prints a string field of the JSON on its input, or fails.
@@ -71,7 +71,7 @@ field() {
 }
 
 is_serving() {
-    [[ $(property raft-lock ActiveState) == activ* ]] || failed "the node has stopped"
+    [[ $(property raft-lock ActiveState) == @(active|*activating) ]] || failed "the node has stopped"
     [[ $(http GET locks) == 'HTTP/1.1 200'* ]]
 }
 
@@ -172,11 +172,12 @@ check_node() {
     passed "kill -9"
 }
 
-# Usage: check_healing MESSAGE TIMES COMMAND... The node must fail that often with the message, and serve
-# again once the command has removed the cause.
+# Usage: check_healing MESSAGE COMMAND... The node must exit with code 2 and the message, and serve again
+# once the command has removed the cause.
 check_healing() {
-    await has_logged "$1" "$2"
-    "${@:3}"
+    await has_logged 'status=2/'
+    await has_logged "$1"
+    "${@:2}"
     check_locks
 }
 
@@ -198,26 +199,25 @@ add_host() {
 
 check_temporary_causes() {
     restart_with RAFT_LOCK_CLIENT_ADDRESS=10.77.0.1:7401
-    check_healing 'this machine does not have that address' 2 assign_address 10.77.0.1
+    check_healing 'this machine does not have that address' assign_address 10.77.0.1
     passed "late address"
 
     restart_with RAFT_LOCK_CLIENT_ADDRESS=late.example:7401
-    check_healing 'late.example does not resolve' 2 add_host 127.0.0.1 late.example
+    check_healing 'late.example does not resolve' add_host 127.0.0.1 late.example
     passed "late name"
 
     # The file system reserves some blocks for root, so the journal and these checks keep working.
     fallocate --length $(($(df --block-size 1 --output=avail / | tail -n 1) + (64 << 20))) filler
     restart_with ''
-    check_healing 'free up space' 2 rm filler
-    [[ -z $(find /tmp /var/tmp /var/lib/raft-lock -name 'raft-lock-scratch-*') ]]
+    check_healing 'free up space' rm filler
+    [[ -z $(find /tmp /var/tmp /var/lib/raft-lock -ignore_readdir_race -name 'raft-lock-scratch-*') ]]
     passed "full disk"
 }
 
 check_wrong_configuration() {
     echo 'port: 1' >>/etc/raft-lock/node.yaml
     restart_with ''
-    await has_logged 'status=2/'
-    check_healing 'node.yaml:[0-9]+: port: unknown key' 1 sed -i /^port:/d /etc/raft-lock/node.yaml
+    check_healing 'node.yaml:[0-9]+: port: unknown key' sed -i /^port:/d /etc/raft-lock/node.yaml
     passed "wrong configuration"
 
     # Under emulation, only a JVM that does not start fails quickly enough to reach a start limit.
@@ -225,7 +225,7 @@ check_wrong_configuration() {
     restart_with RAFT_LOCK_JAVA_OPTS=-XX:+NoSuchOption
     await has_logged 'Unrecognized VM option' 12
     # Each of these starts has begun to write a class-data archive, and was stopped.
-    (($(find /var/cache/raft-lock -mindepth 1 -maxdepth 1 | wc -l) <= 3)) || failed "$(ls /var/cache/raft-lock)"
+    (($(find /var/cache/raft-lock -ignore_readdir_race -mindepth 1 -maxdepth 1 | wc -l) <= 3)) || failed "$(ls /var/cache/raft-lock)"
     : >/etc/default/raft-lock
     check_locks
     passed "twelve failed starts in a row"
@@ -233,6 +233,7 @@ check_wrong_configuration() {
 
 check_deleted_log_file() {
     local pid
+    check_locks
     pid=$(property raft-lock MainPID)
     mark_journal
     rm "$data"/log/*.log
@@ -269,17 +270,18 @@ check_deleted_data() {
     kill_node
     check_no_bootstrap
     passed "no bootstrap after a crash without data"
-}
 
-check_emptied_while_failing() {
     systemctl stop raft-lock
     systemctl start raft-lock
     : >tokens
     check_locks
     passed "bootstrap after systemctl stop"
+}
 
+check_emptied_while_failing() {
     # The service forgets that it has had data, and must notice that again before it is refused.
     systemctl stop raft-lock
+    [[ ! -e /run/raft-lock ]]
     restart_with RAFT_LOCK_CLIENT_ADDRESS=later.example:7401
     await has_logged 'later.example does not resolve'
     mv "$data" /var/lib/raft-lock/aside
@@ -299,6 +301,7 @@ crc32c() {
 
 # A real removal would take a second node, which is too much for the emulated processor.
 check_removed() {
+    cp "$data/membership" membership
     sed -i '/^crc32c=/d; s/^state=.*/state=removed/' "$data/membership"
     sed -i "\$a crc32c=$(crc32c <"$data/membership")" "$data/membership"
     restart_with ''
@@ -309,6 +312,8 @@ check_removed() {
     [[ $(property raft-lock ExecMainStatus) == 7 && $(property raft-lock NRestarts) == 0 ]]
     has_logged 'was removed from its cluster'
     passed "a removed node stays down"
+    cp membership "$data/membership"
+    systemctl start raft-lock
 }
 
 # The program dies of SIGTERM at once. Its child keeps shutting down while the file "busy" exists.
@@ -355,13 +360,35 @@ check_stop() {
     passed "singleton service, $2"
 }
 
+# Usage: check_restarts GROUP... Only the unit keeps the node from a new bootstrap here.
+check_restarts() {
+    sed -i /^bootstrap:/d /etc/raft-lock/node.yaml
+    if [[ $* == *starts* ]]; then
+        check_temporary_causes
+        check_wrong_configuration
+        check_emptied_while_failing
+        check_removed
+    fi
+    if [[ $* == *data* ]]; then
+        check_deleted_log_file
+        check_deleted_data
+    fi
+}
+
 if [[ ! -f rebooted ]]; then
     echo "DefaultEnvironment=\"RAFT_LOCK_JAVA_OPTS=$quick_start\"" >>/etc/systemd/system.conf
+fi
+if [[ -s only ]]; then
+    install_package new.deb
+    start_new_cluster
+    passed "install"
+    check_restarts "$(<only)"
+elif [[ ! -f rebooted ]]; then
     check_upgrade
     check_purge
     check_node
     touch rebooted
-    systemctl reboot
+    exec systemctl reboot
 else
     await systemctl --quiet is-active raft-lock
     check_locks
@@ -370,14 +397,7 @@ else
     check_stop scheduler "as documented"
     check_stop scheduler-default "with the default KillMode"
     check_stop scheduler-scope "with a program in another control group"
-    # From here on, only the unit keeps the node from a new bootstrap.
-    sed -i /^bootstrap:/d /etc/raft-lock/node.yaml
-    check_temporary_causes
-    check_wrong_configuration
-    check_deleted_log_file
-    check_deleted_data
-    check_emptied_while_failing
-    check_removed
-    echo "All checks passed."
-    systemctl poweroff
+    check_restarts starts data
 fi
+echo "All checks passed."
+systemctl poweroff
