@@ -79,3 +79,8 @@ snapshot:
 history:
   size-mib: 256
   retention: 7d
+
+# Locks that are held or awaited for ever by design, such as those of elections. The gauges for
+# the oldest hold and the oldest wait ignore names that start with one of these.
+metrics:
+  ignored-prefixes: []

@@ -64,7 +64,7 @@
         <include>systemd/**</include>
       </includes>
       <excludes>
-        <exclude>helm/raft-lock/files/alerts.yml</exclude>
+        <exclude>helm/raft-lock/files/*alerts.yml</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -80,9 +80,14 @@
     </fileSet>
   </fileSets>
   <files>
-    <!-- In the sources, the chart has a link to this file. -->
+    <!-- In the sources, the chart has links to these files. -->
     <file>
       <source>../monitoring/alerts.yml</source>
+      <outputDirectory>helm/raft-lock/files</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../monitoring/stuck-lock-alerts.yml</source>
       <outputDirectory>helm/raft-lock/files</outputDirectory>
       <fileMode>0644</fileMode>
     </file>

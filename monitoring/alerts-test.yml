@@ -1,6 +1,6 @@
 # promtool test rules alerts-test.yml
 # Each alert is silent after 20 minutes that give no reason for it, and fires after 40.
-rule_files: [alerts.yml]
+rule_files: [alerts.yml, stuck-lock-alerts.yml]
 evaluation_interval: 1m
 tests:
   - interval: 1m
@@ -436,3 +436,25 @@ tests:
           - exp_labels: {severity: warning, job: locks, instance: n1}
             exp_annotations:
               summary: n1 drops log lines, so check whatever reads its output.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_oldest_hold_age_seconds{job="locks", instance="n1"}', values: 1800+60x40}
+      - {series: 'raftlock_oldest_wait_age_seconds{job="locks", instance="n1"}', values: 0x20 60+60x19}
+      - {series: 'raftlock_oldest_hold_age_seconds{job="locks", instance="n2"}', values: NaN+0x40}
+      - {series: 'raftlock_oldest_wait_age_seconds{job="locks", instance="n2"}', values: NaN+0x40}
+    alert_rule_test:
+      - {alertname: RaftLockHoldTooLong, eval_time: 20m, exp_alerts: []}
+      - {alertname: RaftLockWaitTooLong, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockHoldTooLong
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks}
+            exp_annotations:
+              summary: A lock of locks has been held for over an hour, so find its holder with raft-lock locks.
+      - alertname: RaftLockWaitTooLong
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks}
+            exp_annotations:
+              summary: A caller has waited for a lock of locks for over 15 minutes, so find the holder with raft-lock graph.

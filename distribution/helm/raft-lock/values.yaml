@@ -91,6 +91,8 @@ serviceMonitor:
 # The rules cover all clusters that a Prometheus scrapes, so enable them in one release only.
 prometheusRule:
   enabled: false
+  # Adds the alerts for long holds and waits. List elections and standbys in config.metrics.ignored-prefixes first.
+  stuckLocks: false
   labels: {}
 
 podDisruptionBudget:

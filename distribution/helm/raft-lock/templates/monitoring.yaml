@@ -36,4 +36,8 @@ metadata:
   labels: {{- merge (dict) .Values.prometheusRule.labels $labels | toYaml | nindent 4 }}
 spec:
   {{- .Files.Get "files/alerts.yml" | required "files/alerts.yml is missing: copy monitoring/alerts.yml there" | nindent 2 }}
+  {{- if .Values.prometheusRule.stuckLocks }}
+    {{- $rules := .Files.Get "files/stuck-lock-alerts.yml" | required "files/stuck-lock-alerts.yml is missing: copy it there from monitoring" }}
+    {{- (fromYaml $rules).groups | toYaml | nindent 4 }}
+  {{- end }}
 {{- end }}

@@ -5,7 +5,7 @@ fullnameOverride: locks
 clusterDomain: example.test
 adminSecret: {existingSecret: admin, key: secret}
 logLevel: debug
-config: {election-timeout: 1500ms, session: {min-ttl: 5s}, limits: {connections: 20000}, redis: {max-ttl: 1h, allow-no-expiry: true, databases: 16}, history: {retention: 30d, size-mib: 512}}
+config: {election-timeout: 1500ms, session: {min-ttl: 5s}, limits: {connections: 20000}, redis: {max-ttl: 1h, allow-no-expiry: true, databases: 16}, history: {retention: 30d, size-mib: 512}, metrics: {ignored-prefixes: [elections/]}}
 redis: {enabled: true}
 apiHosts: [locks.example.org]
 javaOptions: -Xmx2g -XX:+UseZGC

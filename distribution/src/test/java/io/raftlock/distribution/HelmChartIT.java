@@ -199,6 +199,18 @@ class HelmChartIT extends OnKubernetes {
     }
 
     @Test
+    void theAlertsForStuckLocksAreAddedOnRequest() throws IOException {
+        Manifests all =
+                render("--set prometheusRule.stuckLocks=true -f " + resource("all-values.yaml"));
+        JsonNode groups = all.get("PrometheusRule", "locks").at("/spec/groups");
+        Path rules = Path.of("../monitoring/stuck-lock-alerts.yml");
+
+        assertThat(groups).hasSize(2);
+        assertThat(groups.get(1))
+                .isEqualTo(Manifests.YAML.readTree(rules.toFile()).at("/groups/0"));
+    }
+
+    @Test
     void theRulesAreThoseOfTheProjectAndNoUserCertificateOpensTheRaftPort() throws IOException {
         Manifests all = render("-f " + resource("all-values.yaml"));
 

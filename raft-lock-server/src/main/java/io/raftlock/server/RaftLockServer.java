@@ -6,6 +6,7 @@ import io.raftlock.server.api.ApiListener;
 import io.raftlock.server.backup.Backups;
 import io.raftlock.server.backup.FirstState;
 import io.raftlock.server.config.ConfigException;
+import io.raftlock.server.config.ConfigKeys;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.RedisConfig;
@@ -13,6 +14,7 @@ import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.metrics.ActivityRecorder;
 import io.raftlock.server.metrics.ClusterHealth;
+import io.raftlock.server.metrics.LockAgeWatch;
 import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.net.ClientListener;
 import io.raftlock.server.net.FrontEnd;
@@ -64,6 +66,7 @@ public final class RaftLockServer implements AutoCloseable {
     private final Backups backups;
     private final NodeDescription description;
     private final ServerMetrics metrics;
+    private final LockAgeWatch lockAges;
     private final NodeClock clock = new NodeClock(System::nanoTime);
     private final NodeHistory history;
     private final AdminPages pages;
@@ -107,6 +110,8 @@ public final class RaftLockServer implements AutoCloseable {
         if (tls != null) {
             metrics.countHandshakes(tls::failedHandshakes);
         }
+        lockAges = new LockAgeWatch(group);
+        metrics.register(lockAges);
         history = new NodeHistory(nodeConfig, group, clock, metrics);
         group.observeHolds(history);
         exposure = new Exposure(nodeConfig, group);
@@ -220,6 +225,9 @@ public final class RaftLockServer implements AutoCloseable {
                 EntryObserver.onClassPath(),
                 clock::clusterMillis);
         history.start();
+        if (config.adminAddress().isPresent() || config.apiAddress().isPresent()) {
+            lockAges.start(() -> frontEnd.newAgeScan(nodeConfig.get(ConfigKeys.IGNORED_PREFIXES)));
+        }
         if (config.members().size() > 1) {
             WarmUp.start();
         }
@@ -263,7 +271,9 @@ public final class RaftLockServer implements AutoCloseable {
 
     private void openApi(HostPort address) throws NodeStartException {
         activity = metrics.recordActivity(group.metrics());
-        api = new ApiListener(config, new NodeForApi(gatewayNode(), group, activity), tls);
+        api =
+                new ApiListener(
+                        config, new NodeForApi(gatewayNode(), group, activity, lockAges), tls);
         try {
             api.open(resolve("api-address", address));
         } catch (IOException failure) {
@@ -377,6 +387,7 @@ public final class RaftLockServer implements AutoCloseable {
         admin.close();
         history.close();
         exposure.close();
+        lockAges.close();
         metrics.close();
         tickLoop.close();
         description.close();

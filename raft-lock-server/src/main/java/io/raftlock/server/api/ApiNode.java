@@ -3,7 +3,9 @@ package io.raftlock.server.api;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.metrics.Activity;
+import io.raftlock.server.metrics.LockAges;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** What the API needs from its node. Called on the API's thread; nothing here blocks. */
@@ -21,4 +23,7 @@ public interface ApiNode {
      * Returns the samples for the console's charts that were taken after the given wall-clock time.
      */
     Activity activity(long afterMillis);
+
+    /** Returns the ages of the oldest hold and wait; empty unless this node is the leader. */
+    Optional<LockAges> lockAges();
 }

@@ -76,6 +76,8 @@ final class NodeEndpoints {
 
     private CompletableFuture<ObjectNode> activity(Call call) {
         long afterMillis = call.fields().number("after", 0, Long.MAX_VALUE, 0);
-        return CompletableFuture.completedFuture(JSON.valueToTree(node.activity(afterMillis)));
+        ObjectNode json = JSON.valueToTree(node.activity(afterMillis));
+        json.set("oldest", JSON.valueToTree(node.lockAges().orElse(null)));
+        return CompletableFuture.completedFuture(json);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftlock.server.config;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -51,6 +52,14 @@ public final class ConfigKey<T> {
         return of(name, parser.andThen(Optional::of), Optional.empty());
     }
 
+    /**
+     * Creates a key whose value is a list, empty by default. The parser reads one entry, and the
+     * key of an entry, from {@link #at}, has a list of that entry alone as its value.
+     */
+    static <T> ConfigKey<List<T>> list(String name, Function<String, T> entryParser) {
+        return of(name + "[]", text -> List.of(entryParser.apply(text)), List.of());
+    }
+
     static ConfigKey<Boolean> flag(String name, boolean defaultValue) {
         return of(name, ValueParsers::flag, defaultValue);
     }
@@ -99,6 +108,10 @@ public final class ConfigKey<T> {
     /** Returns the name, with dots between levels and {@code []} after the name of a list. */
     String name() {
         return name;
+    }
+
+    boolean isList() {
+        return name.endsWith("[]");
     }
 
     boolean isRequired() {

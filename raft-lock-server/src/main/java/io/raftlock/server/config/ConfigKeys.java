@@ -113,6 +113,10 @@ public final class ConfigKeys {
                                     mib -> mib == 0 || (mib >= 16 && mib <= 4_096),
                                     "a number from 16 to 4096, or 0 to switch the history off"));
 
+    // Metrics
+    public static final ConfigKey<List<String>> IGNORED_PREFIXES =
+            setting(ConfigKey.list("metrics.ignored-prefixes", ValueParsers::namePrefix));
+
     // Security. The PEM files are required only if there is a tls section.
     static final ConfigKey<Optional<AdminSecret>> ADMIN_SECRET =
             declare(optional("admin-secret", AdminSecret::new));

@@ -45,11 +45,20 @@ final class ConfigValues {
         get(ConfigKeys.LOG_LEVEL);
         Map<String, Object> settings = new HashMap<>();
         for (ConfigKey<?> key : ConfigKeys.settings()) {
-            if (raw.text(key.name()) != null) {
+            if (key.isList()) {
+                settings.put(key.name(), entries(key));
+            } else if (raw.text(key.name()) != null) {
                 settings.put(key.name(), get(key));
             }
         }
         return new NodeConfig(server, settings);
+    }
+
+    private List<?> entries(ConfigKey<?> listKey) {
+        return IntStream.range(0, raw.sizeOf(listKey.name().replace("[]", "")))
+                .mapToObj(index -> (List<?>) get(listKey.at(index)))
+                .flatMap(List::stream)
+                .toList();
     }
 
     private ServerConfig server() {

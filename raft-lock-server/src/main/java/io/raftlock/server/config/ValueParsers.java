@@ -67,4 +67,13 @@ final class ValueParsers {
         }
         return Integer.valueOf(text);
     }
+
+    /** Rejects the empty prefix, which would match every lock. */
+    static String namePrefix(String text) {
+        if (text.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "found nothing, expected the start of a lock name, such as elections/");
+        }
+        return text;
+    }
 }

@@ -75,12 +75,18 @@ public final class Inventory {
     }
 
     /**
-     * Returns the current summary of a lock that an earlier scan found, or empty if the lock has
+     * Returns the current version of a lock that an earlier scan found, or null if the lock has
      * since been removed or re-created.
      */
-    Optional<LockSummary> currentSummary(Lock scannedLock) {
+    @Nullable Lock current(Lock scannedLock) {
         Lock lock = locks.find(scannedLock.name());
-        if (lock == null || lock.sequence() != scannedLock.sequence()) {
+        return lock != null && lock.sequence() == scannedLock.sequence() ? lock : null;
+    }
+
+    /** Returns the summary of the lock's {@linkplain #current current version}, if it has one. */
+    Optional<LockSummary> currentSummary(Lock scannedLock) {
+        Lock lock = current(scannedLock);
+        if (lock == null) {
             return Optional.empty();
         }
         Grant hold = lock.oldestGrant();

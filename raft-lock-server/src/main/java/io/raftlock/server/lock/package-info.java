@@ -95,6 +95,7 @@
  *
  * <ul>
  *   <li>Listings: {@link Inventory} and {@link LockScan}.
+ *   <li>The oldest hold and wait: {@link AgeScan}.
  *   <li>Individual requests: {@link SessionRequests} and {@link ClaimState}.
  *   <li>Hold history: {@link HoldReports} and {@link HoldObserver}.
  * </ul>

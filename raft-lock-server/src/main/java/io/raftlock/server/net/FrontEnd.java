@@ -3,6 +3,7 @@ package io.raftlock.server.net;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.lock.AgeScan;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.session.NodeClock;
@@ -133,6 +134,14 @@ public final class FrontEnd {
     /** Sets the observer of the time that each listing spends reading the state. */
     public void measureLists(LongConsumer nanosObserver) {
         router.inspections().setListReadObserver(nanosObserver);
+    }
+
+    /** Returns a scan for the oldest hold and wait as of now. For use by any thread. */
+    public AgeScan newAgeScan(List<String> ignoredPrefixes) {
+        long clockMillis = clock.clusterMillis();
+        AcquireTimes times = router.locks().times();
+        return new AgeScan(
+                ignoredPrefixes, clockMillis, wait -> times.waitingSinceMillis(wait, clockMillis));
     }
 
     /** Sets the handler for history requests. Must be called before clients are served. */

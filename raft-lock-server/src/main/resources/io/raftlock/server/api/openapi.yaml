@@ -682,7 +682,7 @@ components:
         canGrant: {type: boolean, description: "Whether the cluster can grant locks now"}
     Activity:
       type: object
-      required: [version, nowMillis, peers, samples]
+      required: [version, nowMillis, peers, samples, oldest]
       additionalProperties: true
       properties:
         version: {type: string}
@@ -692,6 +692,15 @@ components:
           additionalProperties: {type: boolean}
           description: "Whether each other voter is reachable; empty unless this node is the leader"
         samples: {type: array, items: {$ref: "#/components/schemas/Sample"}}
+        oldest: {$ref: "#/components/schemas/Ages"}
+    Ages:
+      type: [object, "null"]
+      description: "The ages of the oldest hold and wait, or 0 if there is none; null unless this node is the leader"
+      required: [holdMillis, waitMillis]
+      additionalProperties: true
+      properties:
+        holdMillis: {type: integer, format: int64}
+        waitMillis: {type: integer, format: int64}
     Sample:
       type: object
       required: [timeMillis, counts, perSecond, acquire, hold, commit, sync]

@@ -3,7 +3,7 @@
 import { get } from './api.js';
 import { deadlocks } from './cycles.js';
 import { html } from './dom.js';
-import { NONE, capital, count, latency, rounded, sentence } from './format.js';
+import { NONE, capital, count, duration, latency, rounded, sentence } from './format.js';
 import { LOCK_COLUMNS } from './locks.js';
 import { badge, banner, card, column, empty, note, table, tiles } from './parts.js';
 import { plot } from './plot.js';
@@ -22,16 +22,17 @@ export const overview = {
 };
 
 /** Needs neither a leader nor credentials. */
-function frame(queues, { cluster, peers, samples }) {
+function frame(queues, { cluster, peers, samples, oldest }) {
     const last = samples.at(-1);
+    const withAge = (amount, millis) => [count(amount), amount > 0 && age(millis, cluster)];
     return [
         tiles({
             Leader: cluster.leader ?? 'None',
             'Failure tolerance': `${cluster.failureTolerance} of ${cluster.configuredFailureTolerance}`,
             Term: count(cluster.term),
             Sessions: last ? count(last.counts.sessions) : NONE,
-            'Locks held': last ? count(last.counts.holds) : NONE,
-            Waiters: last ? count(last.counts.waiters) : NONE,
+            'Locks held': last ? withAge(last.counts.holds, oldest?.holdMillis) : NONE,
+            Waiters: last ? withAge(last.counts.waiters, oldest?.waitMillis) : NONE,
             'Grants per second': last ? rounded(last.perSecond.granted) : NONE,
         }),
         html('div', { class: 'columns' }, card('Longest queues', queues), card('Members', members(cluster, peers))),
@@ -41,6 +42,12 @@ function frame(queues, { cluster, peers, samples }) {
             plots(cluster).map((each) => plot(each, samples)),
         ),
     ];
+}
+
+/** Only the leader measures ages. An age is 0 if all such locks are ignored. */
+function age(millis, { leader, node }) {
+    if (leader && leader !== node) return note(`Oldest: see ${leader}`);
+    return millis > 0 && note(`Oldest: ${duration(millis)}`);
 }
 
 /** Only the leader has peers: they tell whether replication works. An awaited member need not run yet. */

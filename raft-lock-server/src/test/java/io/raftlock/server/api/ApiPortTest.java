@@ -12,6 +12,7 @@ import io.raftlock.server.Patience;
 import io.raftlock.server.gateway.Follower;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.metrics.Activity;
+import io.raftlock.server.metrics.LockAges;
 import io.raftlock.server.wire.HttpRules;
 
 import org.junit.jupiter.api.AfterAll;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -151,6 +153,11 @@ class ApiPortTest {
 
         @Override
         public CompletableFuture<Response.ClusterView> cluster() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Optional<LockAges> lockAges() {
             throw new UnsupportedOperationException();
         }
 

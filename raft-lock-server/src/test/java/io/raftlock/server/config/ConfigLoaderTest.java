@@ -221,7 +221,7 @@ class ConfigLoaderTest {
             textBlock =
                     """
                     # text in the file        | its replacement              | message, after the name of the file
-                    node-id: n1              | nodeid: n1                   | :1: nodeid: unknown key, expected one of admin-address, admin-secret, api-address, api-hosts, bootstrap, client-address, cluster, data-dir, election-timeout, history, hold-format, insecure, limits, log-level, members, node-id, raft-address, redis, redis-address, session, snapshot, tls
+                    node-id: n1              | nodeid: n1                   | :1: nodeid: unknown key, expected one of admin-address, admin-secret, api-address, api-hosts, bootstrap, client-address, cluster, data-dir, election-timeout, history, hold-format, insecure, limits, log-level, members, metrics, node-id, raft-address, redis, redis-address, session, snapshot, tls
                     min-ttl: 500ms           | ttl: 500ms                   | :11: session.ttl: unknown key, expected one of max-ttl, min-ttl
                     '{id: n2,'               | '{name: x, id: n2,'          | :8: members[1].name: unknown key, expected one of client, id, raft
                     cluster: test            | 'redis.max-ttl: 30s'         | :2: redis.max-ttl: unknown key, expected nested keys: write "redis: {max-ttl: VALUE}"

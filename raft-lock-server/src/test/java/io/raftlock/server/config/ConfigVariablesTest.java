@@ -61,6 +61,7 @@ class ConfigVariablesTest {
                 redis-address: a:5
                 redis: {max-ttl: 2m, allow-no-expiry: true, databases: 3, advertised-address: "b:5"}
                 history: {retention: 2d, size-mib: 17}
+                metrics: {ignored-prefixes: [elections/, standby]}
                 admin-secret: long-enough
                 limits: {connections: 5, outstanding-commands: 6, low-disk-mib: 7, state-mib: 4}
                 snapshot: {interval: 8s, margin: 9}
@@ -83,10 +84,13 @@ class ConfigVariablesTest {
                 ELECTION_TIMEOUT=2000ms LIMITS_STATE_MIB=4 BOOTSTRAP=false TLS_REQUIRE_EXTENDED_KEY_USAGE=false
                 SNAPSHOT_INTERVAL=8s SNAPSHOT_MARGIN=9 TLS_CERTIFICATE=/c TLS_KEY=/k
                 TLS_AUTHORITY=/a TLS_MODE=optional INSECURE=true HOLD_FORMAT=6 LOG_LEVEL=DEBUG API_HOSTS=A.example,b
+                METRICS_IGNORED_PREFIXES=elections/,standby
                 """);
 
         assertThat(withoutFile().node()).usingRecursiveComparison().isEqualTo(expected);
         assertThat(expected.mayBootstrap()).isFalse();
+        assertThat(expected.get(ConfigKeys.IGNORED_PREFIXES))
+                .containsExactly("elections/", "standby");
         assertThat(expected.stateBytesOr(0)).isEqualTo(4 << 20);
         assertThat(withoutFile().logLevel()).contains(LogLevel.DEBUG);
         assertThat(withoutFile().keysFromVariables()).isEqualTo(ConfigVariables.KEYS);
@@ -180,6 +184,7 @@ class ConfigVariablesTest {
                     REDIS_MAX_TTL=25h | RAFT_LOCK_REDIS_MAX_TTL: redis.max-ttl: found 25h, expected
                     REDIS_DATABASES=0 | RAFT_LOCK_REDIS_DATABASES: redis.databases: found 0, expected
                     HISTORY_SIZE_MIB=1 | RAFT_LOCK_HISTORY_SIZE_MIB: history.size-mib: found 1, expected
+                    METRICS_IGNORED_PREFIXES=,a | RAFT_LOCK_METRICS_IGNORED_PREFIXES: metrics.ignored-prefixes[0]: found nothing
                     API_HOSTS=a,b:80  | RAFT_LOCK_API_HOSTS: api-hosts[1]: found host "b:80"
                     LOG_LEVEL=loud    | RAFT_LOCK_LOG_LEVEL: log-level: found "loud", expected error, warn
                     """)

@@ -114,6 +114,15 @@ class ConsoleIT {
     }
 
     @Test
+    void theOverviewOfTheLeaderShowsTheOldestHoldAndWait() {
+        cluster.client("hung").lock("nightly").acquire();
+        CompletableFuture<LockGrant> unused = queue(cluster.client("next"), "nightly");
+        browser.await(".tiles", "Locks held1Oldest: see " + id(cluster.leader()));
+        open(cluster.leader());
+        browser.await(".tiles", "Locks held1Oldest: ", " sWaiters1Oldest: ", " sGrants");
+    }
+
+    @Test
     void locksComeInPagesAndAreFilteredByPrefix() {
         RaftLockClient client = cluster.client("import");
         List<String> names = IntStream.range(100, 220).mapToObj(each -> "row/" + each).toList();

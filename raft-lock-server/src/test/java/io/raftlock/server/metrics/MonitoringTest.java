@@ -41,6 +41,7 @@ import java.util.stream.Stream;
 /** The metrics of real nodes, and the alerts and the dashboard that are built on them. */
 class MonitoringTest {
     private static final Path ALERTS = Path.of("../monitoring/alerts.yml");
+    private static final Path OPTIONAL_ALERTS = ALERTS.resolveSibling("stuck-lock-alerts.yml");
     private static final Path DASHBOARD = Path.of("../monitoring/dashboard.json");
     private static final Pattern METRIC = Pattern.compile("\\b(raftlock|jvm)_\\w+");
 
@@ -53,7 +54,10 @@ class MonitoringTest {
                 LocalCluster.in(folder)
                         .nodes(3)
                         .withRedisPort()
-                        .settings("snapshot: {interval: 1s, margin: 1}", "session: {min-ttl: 1s}")
+                        .settings(
+                                "snapshot: {interval: 1s, margin: 1}",
+                                "session: {min-ttl: 1s}",
+                                "metrics: {ignored-prefixes: [elections/]}")
                         .start();
     }
 
@@ -99,6 +103,21 @@ class MonitoringTest {
         return METRIC.matcher(text).results().map(MatchResult::group).distinct().toList();
     }
 
+    private static List<String> alertNames() throws IOException {
+        List<String> names = new ArrayList<>();
+        for (Path rules : List.of(ALERTS, OPTIONAL_ALERTS)) {
+            names.addAll(new YAMLMapper().readTree(rules.toFile()).findValuesAsText("alert"));
+        }
+        return names;
+    }
+
+    private static void awaitAbove(String metric, double value) {
+        Await.until(
+                metric + " exceeds " + value,
+                Patience.LONG,
+                () -> of(cluster.leader(), metric) > value);
+    }
+
     private static void promtool(String input, String... arguments) {
         Programs.check(
                 Patience.LONG,
@@ -114,7 +133,11 @@ class MonitoringTest {
         // These nodes have no certificates.
         assertThat(names(scrape()))
                 .containsAll(
-                        names(Files.readString(ALERTS) + Files.readString(DASHBOARD)).stream()
+                        names(
+                                        Files.readString(ALERTS)
+                                                + Files.readString(OPTIONAL_ALERTS)
+                                                + Files.readString(DASHBOARD))
+                                .stream()
                                 .filter(name -> !name.startsWith("raftlock_tls_"))
                                 .toList());
     }
@@ -127,7 +150,7 @@ class MonitoringTest {
                                 .filter(line -> line.startsWith("# TYPE raftlock"))
                                 .map(line -> line.split(" ")[2])
                                 .toList())
-                .contains(new YAMLMapper().readTree(ALERTS.toFile()).findValuesAsText("alert"));
+                .contains(alertNames());
     }
 
     @Test
@@ -141,11 +164,10 @@ class MonitoringTest {
                         + "\n",
                 "check",
                 "metrics");
-        promtool("", "check", "rules", ALERTS.toString());
+        promtool("", "check", "rules", ALERTS.toString(), OPTIONAL_ALERTS.toString());
         Path tests = ALERTS.resolveSibling("alerts-test.yml");
         promtool("", "test", "rules", tests.toString());
-        assertThat(Files.readString(tests))
-                .contains(new YAMLMapper().readTree(ALERTS.toFile()).findValuesAsText("alert"));
+        assertThat(Files.readString(tests)).contains(alertNames());
     }
 
     @Test
@@ -191,6 +213,35 @@ class MonitoringTest {
         assertThat(sum("hold_seconds_sum") - held).isBetween(0.49, seconds);
         assertThat(sum("commit_seconds_sum")).isPositive();
         assertThat(of(cluster.follower(1), "log_sync_seconds_sum")).isPositive();
+    }
+
+    @Test
+    void eachLeaderReportsTheOldestHoldAndWaitOutsideTheIgnoredPrefixes() throws IOException {
+        String hold = "oldest_hold_age_seconds";
+        String wait = "oldest_wait_age_seconds";
+        cluster.client("elected").lock("elections/a").acquire();
+        CompletableFuture<LockGrant> unused =
+                cluster.client("standby").lock("elections/a").acquireAsync();
+        long startNanos = System.nanoTime();
+        LockGrant stuck = cluster.client("hung").lock("nightly").acquire();
+        CompletableFuture<LockGrant> next = cluster.client("next").lock("nightly").acquireAsync();
+        awaitAbove(wait, 3);
+        double age = of(cluster.leader(), hold);
+        assertThat(age).isBetween(3.0, (System.nanoTime() - startNanos) / 1e9);
+        assertThat(of(cluster.follower(1), hold)).isNaN();
+
+        // An entry carries the cluster clock over to the next leader.
+        cluster.client("other").lock("c").acquire().release();
+        cluster.abort(cluster.leader());
+        cluster.heal();
+        awaitAbove(hold, 0);
+        assertThat(of(cluster.leader(), hold)).isGreaterThanOrEqualTo(age);
+        awaitAbove(wait, 0);
+
+        stuck.release();
+        next.join().release();
+        awaitAtLeader(hold, 0);
+        awaitAtLeader(wait, 0);
     }
 
     @Test

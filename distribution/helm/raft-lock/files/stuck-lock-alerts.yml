@@ -1,0 +1,1 @@
+../../../../monitoring/stuck-lock-alerts.yml
