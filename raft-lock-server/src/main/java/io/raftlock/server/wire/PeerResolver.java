@@ -4,14 +4,11 @@ import io.netty.resolver.AddressResolver;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.InetNameResolver;
 import io.netty.util.NetUtil;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,19 +18,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Resolves the host names of peers, on threads of its own: a name service may be slow or down, and
- * event loops must not wait for it. If a lookup is slow or fails, the last known addresses are
- * used. That is safe, because peers identify themselves on each connection. For use by any thread.
+ * Resolves the host names of peers without blocking an event loop. If a lookup is slow or fails,
+ * the last known addresses are used. That is safe, because peers identify themselves on each
+ * connection. An instance owns no threads and need not be closed. For use by any thread.
  */
 public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerResolver.class);
-
     private static final long FALLBACK_DELAY_MILLIS = 200;
 
     /**
@@ -42,26 +35,16 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
      */
     private static final long RETRY_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final Executor lookupExecutor;
-    private final Service service;
+    private final NameLookups lookups;
     private final LongSupplier nanoTime;
     private final ConcurrentMap<String, HostEntry> hosts = new ConcurrentHashMap<>();
 
-    /** The name service; may block. */
-    interface Service {
-        InetAddress[] addressesOf(String name) throws UnknownHostException;
-    }
-
     PeerResolver() {
-        this(
-                Executors.newCachedThreadPool(new DefaultThreadFactory("names", true)),
-                InetAddress::getAllByName,
-                System::nanoTime);
+        this(NameLookups.SHARED, System::nanoTime);
     }
 
-    PeerResolver(Executor lookupExecutor, Service service, LongSupplier nanoTime) {
-        this.lookupExecutor = lookupExecutor;
-        this.service = service;
+    PeerResolver(NameLookups lookups, LongSupplier nanoTime) {
+        this.lookups = lookups;
         this.nanoTime = nanoTime;
     }
 
@@ -73,6 +56,15 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
     public static void forgetSoon() {
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    }
+
+    /**
+     * Returns a new resolver each time. Netty would cache it and register this group with the event
+     * loop, which would then keep the group in memory for as long as it runs.
+     */
+    @Override
+    public AddressResolver<InetSocketAddress> getResolver(EventExecutor loop) {
+        return newResolver(loop);
     }
 
     @Override
@@ -132,21 +124,15 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
         /** Starts a lookup, or returns the one that is under way. */
         private synchronized CompletableFuture<Void> startLookup() {
             if (lookup == null || lookup.isDone()) {
-                lookup = CompletableFuture.runAsync(this::lookUp, lookupExecutor);
+                lookup = lookups.lookUp(name).thenAccept(this::update);
             }
             return lookup;
         }
 
-        private void lookUp() {
-            try {
-                setAddresses(List.of(service.addressesOf(name)));
-            } catch (UnknownHostException unknown) {
-                LOG.debug("{} cannot be resolved", name, unknown);
+        private synchronized void update(List<InetAddress> found) {
+            if (!found.isEmpty()) {
+                addresses = found;
             }
-        }
-
-        private synchronized void setAddresses(List<InetAddress> addresses) {
-            this.addresses = addresses;
         }
 
         private synchronized boolean hasAddresses() {

@@ -68,7 +68,7 @@ public final class Sockets {
         return loops.shutdownGracefully(0, STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Returns a bootstrap for outgoing connections. */
+    /** Returns a bootstrap for outgoing connections. It holds nothing that must be released. */
     public static Bootstrap client() {
         Bootstrap bootstrap =
                 new Bootstrap()

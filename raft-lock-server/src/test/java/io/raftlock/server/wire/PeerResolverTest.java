@@ -29,7 +29,8 @@ class PeerResolverTest {
     @BeforeEach
     void stopTheClock() {
         channel.freezeTime();
-        PeerResolver names = new PeerResolver(lookups::add, this::answer, () -> nanos);
+        PeerResolver names =
+                new PeerResolver(new NameLookups(lookups::add, this::answer), () -> nanos);
         resolver = names.newResolver(channel.eventLoop());
     }
 
