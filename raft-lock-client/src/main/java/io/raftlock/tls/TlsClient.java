@@ -57,7 +57,7 @@ public final class TlsClient {
             int port,
             Executor executor,
             Duration timeout) {
-        SslHandler handler = context.newHandler(allocator, host, port, executor);
+        SslHandler handler = new TlsHandler(context.newEngine(allocator, host, port), executor);
         handler.setHandshakeTimeoutMillis(timeout.toMillis());
         if (UnderscoreHosts.appliesTo(host)) {
             // The JDK rejects host names with an underscore, so PeerTrust verifies them instead.

@@ -13,6 +13,7 @@ import io.raftlock.tls.PeerTrust;
 import io.raftlock.tls.PemFile;
 import io.raftlock.tls.Reloaded;
 import io.raftlock.tls.TlsClient;
+import io.raftlock.tls.TlsHandler;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -287,8 +288,9 @@ public final class NodeTls implements AutoCloseable {
         return new TlsPort(
                 name,
                 caller ->
-                        context.apply(contexts.get())
-                                .newHandler(caller.alloc(), whileOpen(caller, executor)),
+                        new TlsHandler(
+                                context.apply(contexts.get()).newEngine(caller.alloc()),
+                                whileOpen(caller, executor)),
                 timeout,
                 settings.mode() == Tls.Mode.OPTIONAL,
                 log);
