@@ -22,18 +22,10 @@ import java.util.stream.Stream;
 final class Exposure implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
 
-    /**
-     * The time allowed for a follower to replicate the user accounts once it has found the leader.
-     */
-    private static final int CATCH_UP_SECONDS = 10;
-
     private final NodeConfig config;
     private final ReplicatedLog log;
     private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("exposure", true));
-
-    /** Owned by the {@link #scheduler} thread. */
-    private int secondsWithLeader;
 
     Exposure(NodeConfig config, ReplicatedLog log) {
         this.config = config;
@@ -49,14 +41,13 @@ final class Exposure implements AutoCloseable {
                 .reduce((first, second) -> first + ", and " + second);
     }
 
-    /**
-     * Describes anonymous access. Returns empty while there is no leader, because the node may not
-     * have replayed the users yet.
-     */
+    /** Describes anonymous access. Returns empty while this node may not know the users. */
     private static Optional<String> anonymousAccess(NodeConfig config, ReplicatedLog log) {
-        return config.needsProtection() && hasLeader(log)
-                ? log.read(state -> anonymousAccess(state.access()))
-                : Optional.empty();
+        if (!config.needsProtection() || !hasLeader(log)) {
+            return Optional.empty();
+        }
+        return log.read(
+                state -> log.isCaughtUp() ? anonymousAccess(state.access()) : Optional.empty());
     }
 
     private static Optional<String> anonymousAccess(Access access) {
@@ -73,8 +64,7 @@ final class Exposure implements AutoCloseable {
     }
 
     /**
-     * Warns of missing TLS immediately, and of missing authentication once the node has had time to
-     * replicate the user accounts.
+     * Warns of missing TLS immediately, and of missing authentication once the node has caught up.
      */
     void warn() {
         config.exposure()
@@ -86,7 +76,7 @@ final class Exposure implements AutoCloseable {
     }
 
     private void checkAuthenticationOnceCaughtUp() {
-        if (log.isLeading() || (hasLeader(log) && ++secondsWithLeader >= CATCH_UP_SECONDS)) {
+        if (hasLeader(log) && log.isCaughtUp()) {
             anonymousAccess(config, log)
                     .ifPresent(
                             exposure ->

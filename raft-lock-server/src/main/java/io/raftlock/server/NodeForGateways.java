@@ -40,7 +40,7 @@ record NodeForGateways(ReplicatedLog log, NodeFacts facts, ClientListener client
 
     @Override
     public boolean mayAcquire(@Nullable String user, LockName name) {
-        return log.read(state -> state.keyReads().mayUse(user, name));
+        return log.permits(state -> state.keyReads().mayUse(user, name));
     }
 
     @Override
@@ -53,7 +53,7 @@ record NodeForGateways(ReplicatedLog log, NodeFacts facts, ClientListener client
 
     @Override
     public boolean allowsAnonymous() {
-        return log.read(
+        return log.permits(
                 state ->
                         state.membership().isKnown()
                                 && state.access().find(User.ANYONE.id()) != null);

@@ -3,6 +3,7 @@ package io.raftlock.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.harness.host.Await;
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.NodeConfig;
@@ -85,6 +86,26 @@ class ExposureTest {
                 new NodePagesTest.StandingLog(new Leadership("FOLLOWER", 0, false, ""), state);
 
         assertThat(Exposure.of(config("0.0.0.0", TLS), starting)).isEmpty();
+    }
+
+    @Test
+    void aNodeThatFollowsALeaderDoesNotJudgeTheUsersUntilItHasCaughtUp() throws IOException {
+        assertThat(Exposure.of(config("0.0.0.0", TLS), follower(false))).isEmpty();
+        assertThat(Exposure.of(config("0.0.0.0", TLS), follower(true))).isPresent();
+    }
+
+    @Test
+    void nobodyMayWatchALockOnANodeThatHasNotLoadedTheUsers() {
+        LockName lock = new LockName("orders");
+
+        assertThat(new NodeForGateways(follower(false), null, null).mayAcquire(null, lock))
+                .isFalse();
+        assertThat(new NodeForGateways(follower(true), null, null).mayAcquire(null, lock)).isTrue();
+    }
+
+    private ReplicatedLog follower(boolean isCaughtUp) {
+        return new NodePagesTest.StandingLog(
+                new Leadership("FOLLOWER", 1, false, "n2"), state, isCaughtUp);
     }
 
     @Test

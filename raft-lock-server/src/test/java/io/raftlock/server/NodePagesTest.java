@@ -99,7 +99,12 @@ class NodePagesTest {
     }
 
     /** A log that nothing happens to. */
-    record StandingLog(Leadership leadership, LockStateMachine state) implements ReplicatedLog {
+    record StandingLog(Leadership leadership, LockStateMachine state, boolean isCaughtUp)
+            implements ReplicatedLog {
+        StandingLog(Leadership leadership, LockStateMachine state) {
+            this(leadership, state, true);
+        }
+
         @Override
         public void propose(Command command, Consumer<Verdict> verdict) {
             throw new UnsupportedOperationException();

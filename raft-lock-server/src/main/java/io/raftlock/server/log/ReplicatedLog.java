@@ -1,9 +1,11 @@
 package io.raftlock.server.log;
 
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.LockStateMachine;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The log and its state, as the rest of the node sees them. Thread-safe. */
 public interface ReplicatedLog extends LeaderLog {
@@ -31,6 +33,23 @@ public interface ReplicatedLog extends LeaderLog {
 
     /** Returns what this node knows of the leader. May be out of date. */
     Leadership leadership();
+
+    /**
+     * Whether this node has caught up with its cluster since it started. Until then, and while it
+     * loads a snapshot, its state may be empty or very old. Call this within {@link #read} for an
+     * answer about the state being read.
+     */
+    default boolean isCaughtUp() {
+        return true;
+    }
+
+    /**
+     * Like {@link #read}, for a test of what a caller may do. Returns false if the state has no
+     * users only because this node has not {@linkplain #isCaughtUp caught up}.
+     */
+    default boolean permits(Predicate<LockStateMachine> test) {
+        return read(state -> (state.access().isOn() || isCaughtUp()) && test.test(state));
+    }
 
     /** Returns the Raft term, which also rises with elections that nobody wins. */
     default long currentTerm() {

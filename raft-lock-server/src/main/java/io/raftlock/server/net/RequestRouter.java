@@ -128,7 +128,7 @@ public final class RequestRouter {
      * Returns whether the caller is authenticated, which is always true in a cluster without users.
      */
     boolean isAuthenticated(Caller caller) {
-        return permissions.user(caller) != null;
+        return log.permits(state -> caller.authenticate(state.access()) != null);
     }
 
     /** Returns a refusal if the caller's credentials are known to be invalid, or null otherwise. */

@@ -21,6 +21,7 @@ import java.util.function.Function;
  */
 final class FakeLog implements ReplicatedLog {
     int formatOfAll = 0;
+    boolean isCaughtUp = true;
 
     /** Whether {@link #delay} also holds back the results of confirmations. */
     boolean delaysConfirmations;
@@ -102,6 +103,11 @@ final class FakeLog implements ReplicatedLog {
     @Override
     public void offer(Command command, Consumer<Verdict> verdict) {
         offered.add(() -> propose(command, verdict));
+    }
+
+    @Override
+    public boolean isCaughtUp() {
+        return isCaughtUp;
     }
 
     @Override

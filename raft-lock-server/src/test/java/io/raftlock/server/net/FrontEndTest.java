@@ -44,6 +44,15 @@ class FrontEndTest {
     }
 
     @Test
+    void aNodeThatHasNotLoadedTheUsersTrustsNoCaller() {
+        assertThat(TestClient.greeted(frontEnd).isIdentified()).isTrue();
+
+        log.isCaughtUp = false;
+
+        assertThat(TestClient.greeted(frontEnd).isIdentified()).isFalse();
+    }
+
+    @Test
     void theFirstFrameHasToBeHello() {
         TestClient client = new TestClient(frontEnd);
         client.send(0, 1, new Request.Status());

@@ -26,6 +26,7 @@ final class TestClient {
     private long lastCall;
     private ClientConnection served;
     private int refusedBusy;
+    private boolean isIdentified;
 
     TestClient(FrontEnd frontEnd) {
         this.frontEnd = frontEnd;
@@ -38,7 +39,9 @@ final class TestClient {
                                 opened ->
                                         served =
                                                 frontEnd.open(
-                                                        opened, () -> refusedBusy++, () -> {})));
+                                                        opened,
+                                                        () -> refusedBusy++,
+                                                        () -> isIdentified = true)));
         // The channel was open before it had the handler, unlike one on the network.
         channel.pipeline().fireChannelActive();
     }
@@ -47,6 +50,11 @@ final class TestClient {
         TestClient client = new TestClient(frontEnd);
         client.ask(new Request.Hello(1, 1));
         return client;
+    }
+
+    /** Whether the node has exempted this connection from eviction. */
+    boolean isIdentified() {
+        return isIdentified;
     }
 
     Response ask(Request request) {

@@ -1,6 +1,10 @@
 package io.raftlock.server.raft.engine;
 
+import io.raftlock.server.logging.LogThrottle;
+
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -22,7 +26,8 @@ public final class ElectionNoise {
 
     /**
      * Routine warnings: late responses, and entries from a leader that does not know yet where a
-     * node's log ends.
+     * node's log ends. Also each failed attempt to catch up a new member: the node itself logs why
+     * a join is stalled.
      */
     static final List<String> ROUTINE_WARNINGS =
             List.of(
@@ -34,7 +39,18 @@ public final class ElectionNoise {
                     "reject term_unmatched AppendEntriesRequest",
                     "process onConfigurationChangeDone",
                     "Fail to add a replicator",
+                    "fail to catch up peer",
+                    "caughtUp failed",
                     "already destroyed, ignore error code");
+
+    /**
+     * Fragments of the warnings that a joining node cannot run for election. The engine repeats
+     * them after each election timeout, and they are logged once a minute.
+     */
+    static final List<String> JOINING =
+            List.of(
+                    "can't do preVote as it is not in conf",
+                    "doesn't do preVote when installing snapshot");
 
     /** Fragments of the warnings that a member is unreachable. */
     static final List<String> UNREACHABLE =
@@ -48,6 +64,7 @@ public final class ElectionNoise {
 
     static final String STEPPED_DOWN = "Leader stepped down";
 
+    private final LogThrottle joiningWarnings = new LogThrottle(Duration.ofMillis(REPEAT_MILLIS));
     private long firstWarningMillis;
     private long lastWarningMillis = Long.MIN_VALUE / 2;
     private long lastLogMillis = Long.MIN_VALUE / 2;
@@ -65,6 +82,9 @@ public final class ElectionNoise {
                 && (containsAny(message, ROUTINE_WARNINGS)
                         || (message.startsWith(FIRST_COMMIT_FAILED)
                                 && formattedMessage.get().contains(STEPPED_DOWN))
+                        || (containsAny(message, JOINING)
+                                && !joiningWarnings.tryAcquire(
+                                        TimeUnit.MILLISECONDS.toNanos(nowMillis)))
                         || (containsAny(message, UNREACHABLE) && !isWarningDue(nowMillis)));
     }
 

@@ -1,5 +1,6 @@
 package io.raftlock.server.raft.group;
 
+import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
@@ -13,6 +14,7 @@ import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.membership.GraceKeeper;
 import io.raftlock.server.raft.membership.GroupSettings;
+import io.raftlock.server.raft.membership.JoinWatch;
 import io.raftlock.server.raft.membership.Joining;
 import io.raftlock.server.raft.membership.Lineage;
 import io.raftlock.server.raft.membership.MemberRegistry;
@@ -22,6 +24,8 @@ import io.raftlock.server.raft.membership.StartErrors;
 import io.raftlock.server.raft.storage.DataDirectory;
 import io.raftlock.server.raft.transport.NettyRpcServer;
 import io.raftlock.server.raft.transport.PeerPings;
+import io.raftlock.server.raft.transport.Replication;
+import io.raftlock.server.raft.transport.ReplicationTrace;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +44,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private final GroupSettings settings;
     private final FatalHandler fatalHandler;
 
-    // The next four fields are null until startup sets them.
+    // The next five fields are null until startup sets them.
 
     /** Joins the cluster at startup, and holds the member registry until the node stops. */
     private volatile @Nullable Joining joining;
@@ -48,6 +52,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private volatile @Nullable MembershipChanger changer;
     private volatile @Nullable MemberViews views;
     private volatile @Nullable GraceKeeper graceKeeper;
+    private volatile @Nullable JoinWatch joinWatch;
 
     /**
      * Whether the node has finished joining. A node must stop when it learns that its cluster has
@@ -68,10 +73,10 @@ final class GroupMembers implements LogListener, AutoCloseable {
     }
 
     /** Reads the membership from the data directory, without writing anything. */
-    Joining open(MembershipChanger.Group group) throws NodeStartException {
+    Joining open(MembershipChanger.Group group, Replication replication) throws NodeStartException {
         Joining currentJoining = new Joining(settings, this::onRemoved, fatalHandler::waiting);
         joining = currentJoining;
-        changer = new MembershipChanger(settings, currentJoining.registry(), group);
+        changer = new MembershipChanger(settings, currentJoining.registry(), group, replication);
         return currentJoining;
     }
 
@@ -80,6 +85,13 @@ final class GroupMembers implements LogListener, AutoCloseable {
         String clientAddress = settings.self().clientAddress();
         pings.advertise(clientAddress);
         views = new MemberViews(settings.nodeId(), clientAddress, registry, pings);
+    }
+
+    /** Starts to report if this node, whose engine is running, makes no progress towards a vote. */
+    void watchJoin(Node node, ReplicationTrace leaderRequests) {
+        JoinWatch watch = new JoinWatch(settings.nodeId(), node, leaderRequests);
+        watch.start();
+        joinWatch = watch;
     }
 
     ClusterView view(Membership appliedMembership) {
@@ -199,6 +211,10 @@ final class GroupMembers implements LogListener, AutoCloseable {
         MembershipChanger currentChanger = changer;
         if (currentChanger != null) {
             currentChanger.close();
+        }
+        JoinWatch watch = joinWatch;
+        if (watch != null) {
+            watch.close();
         }
     }
 

@@ -39,6 +39,7 @@ import io.raftlock.server.raft.storage.DiskSpace;
 import io.raftlock.server.raft.storage.RollbackMark;
 import io.raftlock.server.raft.transport.NettyRpcServer;
 import io.raftlock.server.raft.transport.PeerFormats;
+import io.raftlock.server.raft.transport.Replication;
 import io.raftlock.server.raft.transport.TransportNodeOptions;
 import io.raftlock.server.raft.transport.TransportSettings;
 
@@ -87,6 +88,7 @@ public final class RaftGroup implements ReplicatedLog {
     private final Proposer proposer;
     private final GroupLeadership leadership;
     private final GroupProgress progress;
+    private final CatchUp catchUp = new CatchUp();
 
     // Set by start, each before its first use.
     private volatile @Nullable Node node;
@@ -182,6 +184,7 @@ public final class RaftGroup implements ReplicatedLog {
             throws NodeStartException {
         try {
             Engine.prepareStorage(settings.storage().directory());
+            Replication replication = new Replication();
             Joining joining =
                     members.open(
                             new MembershipAdapter(
@@ -190,11 +193,13 @@ public final class RaftGroup implements ReplicatedLog {
                                     leadership,
                                     progress,
                                     this::runningNode,
-                                    this::view));
+                                    this::view),
+                            replication);
             TransportSettings transport =
                     TransportSettings.of(
                             settings.self().peer().getEndpoint(),
                             members::others,
+                            replication,
                             formats,
                             joining.registry(),
                             settings.network().security(),
@@ -238,6 +243,8 @@ public final class RaftGroup implements ReplicatedLog {
             rpcServer.checkLogWith(
                     new RollbackGuard(joining.self(), log, rollbackMark, failures)::isLogIntact);
             progress.start(newNode, log, transport, failures);
+            catchUp.start(log, rpcServer.leaderRequests());
+            members.watchJoin(newNode, rpcServer.leaderRequests());
             rpcServer.init(null);
             diskWatch.start();
         } catch (NodeStartException failure) {
@@ -258,7 +265,7 @@ public final class RaftGroup implements ReplicatedLog {
                 newestFormat,
                 state,
                 proposer,
-                new LogListeners(List.of(listener, members), observers, failures),
+                new LogListeners(List.of(listener, members, catchUp), observers, failures),
                 leadership,
                 failures,
                 new ApplyAdapter.Snapshots(
@@ -483,6 +490,12 @@ public final class RaftGroup implements ReplicatedLog {
     @Override
     public <T> T read(Function<LockStateMachine, T> reader) {
         return state.read(reader);
+    }
+
+    @Override
+    public boolean isCaughtUp() {
+        // The state is empty while a snapshot is being loaded.
+        return catchUp.isComplete() && (state.appliedIndex() > 0 || isLeading());
     }
 
     /** Returns whether the cluster can grant locks, as this node sees it. Never blocks. */

@@ -19,6 +19,7 @@ import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;
+import io.raftlock.server.raft.transport.Replication;
 import io.raftlock.thread.Daemons;
 
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -93,11 +95,11 @@ public final class MembershipChanger implements AutoCloseable {
     private final AtomicInteger queuedRequests = new AtomicInteger();
     private final ScheduledThreadPoolExecutor thread;
     private final Newcomers newcomers;
+    private final AdditionWatch additionWatch;
     private final ClientAddressGuard addressGuard;
 
     // Owned by the changer's thread.
     private boolean isAdvanceScheduled;
-    private boolean isVoterChangeInProgress;
     private long ownRemovalTerm;
     private BooleanSupplier catchUpDeadline = () -> true;
 
@@ -107,14 +109,19 @@ public final class MembershipChanger implements AutoCloseable {
      */
     private @Nullable Membership confirmedMembership;
 
+    /** The id of the member that the engine is adding or removing, or null. */
+    private @Nullable String changingMemberId;
+
     /** The last logged reason for waiting on each member, by id. */
     private final Map<String, String> lastWaitReasons = new HashMap<>();
 
-    public MembershipChanger(GroupSettings settings, MemberRegistry registry, Group group) {
+    public MembershipChanger(
+            GroupSettings settings, MemberRegistry registry, Group group, Replication replication) {
         this.settings = settings;
         this.registry = registry;
         this.group = group;
         newcomers = new Newcomers(settings, registry);
+        additionWatch = new AdditionWatch(replication);
         addressGuard = new ClientAddressGuard(settings.nodeId());
         thread = new ScheduledThreadPoolExecutor(1, Daemons.factory("raft-members"));
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -310,6 +317,7 @@ public final class MembershipChanger implements AutoCloseable {
         }
         if (term == 0 || (current.isKnown() && current.steps().isEmpty())) {
             lastWaitReasons.clear();
+            additionWatch.clear();
             newcomers.close();
             return;
         }
@@ -318,6 +326,10 @@ public final class MembershipChanger implements AutoCloseable {
             proposeInitialMembership(term);
             return;
         }
+        additionWatch.check(
+                current.nextAdditions().stream().map(MembershipStep.Add::member).toList(),
+                this::waitReason,
+                System.nanoTime());
         // Append an entry that carries only a timestamp. Without a new entry, the engine may never
         // notice that a new member has caught up.
         group.propose(term, new Command.Stamp(), verdict -> {});
@@ -329,7 +341,7 @@ public final class MembershipChanger implements AutoCloseable {
         if (confirmedMembership != null && confirmedMembership.version() == current.version()) {
             // The engine has carried out the first pending step, so record that step as complete.
             propose(term, confirmedMembership.afterNext());
-        } else if (!isVoterChangeInProgress) {
+        } else if (changingMemberId == null) {
             if (current.steps().get(0) instanceof MembershipStep.Remove remove) {
                 remove(term, current, remove);
             } else {
@@ -430,6 +442,8 @@ public final class MembershipChanger implements AutoCloseable {
             }
             if (introduction.enrollment().isMember()) {
                 logWait(member, "it already has cluster data, but needs an empty data directory");
+            } else {
+                logWait(member, "it has not found the cluster yet");
             }
         } else if (!member.disk().equals(disk)) {
             logWait(member, "it has returned with a different disk: cancel, and add it again");
@@ -437,8 +451,18 @@ public final class MembershipChanger implements AutoCloseable {
             lastWaitReasons.remove(member.id());
             changeVoters(term, current, member, /* isAddition= */ true);
             return true;
+        } else {
+            logWait(member, "it has not learnt of its addition yet");
         }
         return false;
+    }
+
+    /** Returns why this node does not replicate to a new member, or empty if it tries to. */
+    private Optional<String> waitReason(String memberId) {
+        return changingMemberId == null || changingMemberId.equals(memberId)
+                ? Optional.ofNullable(lastWaitReasons.get(memberId))
+                : Optional.of(
+                        "members join one at a time, and %s is first".formatted(changingMemberId));
     }
 
     private void logWait(MemberRecord member, String reason) {
@@ -498,7 +522,7 @@ public final class MembershipChanger implements AutoCloseable {
                 status ->
                         execute(
                                 () -> {
-                                    isVoterChangeInProgress = false;
+                                    changingMemberId = null;
                                     if (status.isOk()) {
                                         onChangeConfirmed(term, current, member, isAddition);
                                     } else {
@@ -506,7 +530,7 @@ public final class MembershipChanger implements AutoCloseable {
                                     }
                                 });
         group.node().changePeers(new Configuration(newVoters), done);
-        isVoterChangeInProgress = true;
+        changingMemberId = member.id();
     }
 
     private void onChangeConfirmed(

@@ -5,10 +5,12 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.google.protobuf.Message;
 
 /** A peer's request that awaits a response, which any thread may send. */
-record InboundCall(InboundConnection connection, long callId) implements RpcContext {
+record InboundCall(InboundConnection connection, Frame request, ReplicationTrace trace)
+        implements RpcContext {
     @Override
     public void sendResponse(Object response) {
-        connection.write(Frame.of(callId, (Message) response));
+        trace.answered(request.body(), response);
+        connection.write(Frame.of(request.callId(), (Message) response));
     }
 
     @Override

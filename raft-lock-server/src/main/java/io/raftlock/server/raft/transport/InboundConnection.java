@@ -34,10 +34,12 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     private final ConcurrentMap<String, Object> attributes = new ConcurrentHashMap<>();
 
     private final Introductions introductions;
+    private final ReplicationTrace leaderRequests;
     private final Consumer<String> onFirstAppend;
 
     // Owned by the event loop.
     private boolean isIntroduced;
+    private String callerIntroduction = "";
     private boolean isFromLeader;
     private @Nullable String verifiedSender;
 
@@ -55,7 +57,9 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
             Map<RaftMessage, RpcProcessor<Message>> processors,
             Supplier<SenderFilter> senderFilter,
             Introductions introductions,
+            ReplicationTrace leaderRequests,
             Consumer<String> onFirstAppend) {
+        this.leaderRequests = leaderRequests;
         this.onFirstAppend = onFirstAppend;
         this.channel = channel;
         this.senderFilter = senderFilter;
@@ -66,7 +70,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, Frame request) {
-        InboundCall call = new InboundCall(this, request.callId());
+        InboundCall call = new InboundCall(this, request, leaderRequests);
+        leaderRequests.started(request.body());
         RpcProcessor<Message> processor = processors.get(request.type());
         if (processor == null) {
             call.sendResponse(error(RaftError.ENOENT, "no processor for " + request.type()));
@@ -79,6 +84,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
             checkIntroduction(IntroductionText.decode(request.body()));
         } else if (!isIntroduced) {
             checkIntroduction(""); // Older versions send no introduction.
+        } else if (refusalReason != null) {
+            // The reason may have passed, as when this node has just become a member. The caller
+            // cannot be relied on to introduce itself again, since it is not told of the refusal.
+            checkIntroduction(callerIntroduction);
         }
         if (refusalReason != null && request.type() != RaftMessage.FORMAT_REQUEST) {
             call.sendResponse(error(RaftError.EACCES, refusalReason));
@@ -142,9 +151,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         return end < 0 ? sender : sender.substring(isIpv6 ? 1 : 0, end);
     }
 
-    /** Accepts or refuses the caller. A later introduction can change the decision. */
+    /** Accepts or refuses the caller. An acceptance lasts until its next introduction. */
     private void checkIntroduction(String introduction) {
         isIntroduced = true;
+        callerIntroduction = introduction;
         refusalReason = introductions.checkCaller(introduction);
     }
 

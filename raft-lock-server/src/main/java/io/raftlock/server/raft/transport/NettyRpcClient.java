@@ -278,6 +278,7 @@ final class NettyRpcClient implements RpcClient {
                             timeoutMillis);
         } catch (RemotingException e) {
             replication.requestEnded(peer, request, null);
+            replication.traceOf(peer).failed(request, e);
             throw e;
         }
     }

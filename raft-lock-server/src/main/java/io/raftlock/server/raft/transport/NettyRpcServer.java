@@ -66,6 +66,7 @@ public final class NettyRpcServer implements RpcServer {
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final ConnectionLimit limit =
             new ConnectionLimit(MAX_CONNECTIONS, CloseOnError.CONNECTION_LOG);
+    private final ReplicationTrace leaderRequests = new ReplicationTrace();
     private final EventLoopGroup acceptor = Sockets.loops(1, "raft-accept");
     private final EventLoopGroup loops = new InboundLoops(LOOPS);
     private volatile @Nullable Channel serverChannel;
@@ -168,6 +169,11 @@ public final class NettyRpcServer implements RpcServer {
         lastSnapshotEntry = lastEntry;
     }
 
+    /** Returns what became of the entries and snapshots that leaders have sent to this node. */
+    public ReplicationTrace leaderRequests() {
+        return leaderRequests;
+    }
+
     private void admit(Channel channel) {
         if (!limit.admit(channel, System.nanoTime())) {
             CloseOnError.CONNECTION_LOG.close(
@@ -188,6 +194,7 @@ public final class NettyRpcServer implements RpcServer {
                         processors,
                         () -> senderFilter,
                         introductions,
+                        leaderRequests,
                         sender -> leaderListener.accept(sender, channel)));
     }
 

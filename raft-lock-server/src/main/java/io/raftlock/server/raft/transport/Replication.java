@@ -56,6 +56,7 @@ public final class Replication {
     }
 
     private final Map<Endpoint, Match> matches = new ConcurrentHashMap<>();
+    private final Map<Endpoint, ReplicationTrace> traces = new ConcurrentHashMap<>();
     private final AtomicInteger snapshotTransfers = new AtomicInteger();
     private volatile boolean isWithdrawn;
     private volatile boolean isDeferring;
@@ -99,6 +100,11 @@ public final class Replication {
     public long acknowledgedBy(PeerId follower, long term) {
         Match match = matches.get(follower.getEndpoint());
         return match != null && match.term == term ? match.index : 0;
+    }
+
+    /** Returns what became of the entries and snapshots that this node has sent to the peer. */
+    public ReplicationTrace traceOf(Endpoint peer) {
+        return traces.computeIfAbsent(peer, any -> new ReplicationTrace());
     }
 
     /** Sets the last index of this node's snapshot. */
@@ -184,10 +190,17 @@ public final class Replication {
 
     /** Returns a callback that calls {@link #requestEnded} before the engine learns the outcome. */
     InvokeCallback observe(Endpoint peer, Message request, InvokeCallback engineCallback) {
+        ReplicationTrace trace = traceOf(peer);
+        trace.started(request);
         return new InvokeCallback() {
             @Override
             public void complete(@Nullable Object response, @Nullable Throwable failure) {
                 requestEnded(peer, request, response);
+                if (failure != null) {
+                    trace.failed(request, failure);
+                } else if (response != null) {
+                    trace.answered(request, response);
+                }
                 engineCallback.complete(response, failure);
             }
 
@@ -201,5 +214,6 @@ public final class Replication {
     /** Forgets former members. */
     void retain(Collection<Endpoint> peers) {
         matches.keySet().retainAll(peers);
+        traces.keySet().retainAll(peers);
     }
 }

@@ -29,6 +29,7 @@ public record TransportSettings(
     public static TransportSettings of(
             Endpoint self,
             Supplier<List<Endpoint>> peers,
+            Replication replication,
             PeerFormats formats,
             Introductions introductions,
             TransportSecurity security,
@@ -38,7 +39,7 @@ public record TransportSettings(
                 peers,
                 new PreVoteTies(self.toString(), System::nanoTime),
                 new PeerPings(System::nanoTime),
-                new Replication(),
+                replication,
                 formats,
                 introductions,
                 security,
@@ -49,6 +50,7 @@ public record TransportSettings(
         return of(
                 self,
                 List::of,
+                new Replication(),
                 new PeerFormats(0),
                 Introductions.NONE,
                 TransportSecurity.PLAIN,

@@ -48,6 +48,17 @@ class ElectionFilterTest {
         assertThat(isShownAt(1_000, NOT_REACHED)).as("another election").isFalse();
     }
 
+    @Test
+    void aStalledJoinDoesNotFloodTheLog() {
+        for (int second = 0; second < 130; second++) {
+            assertThat(isShownAt(second, "Node {} can't do preVote as it is not in conf <{}>."))
+                    .as("at %d s", second)
+                    .isEqualTo(second % 60 == 0);
+            assertThat(isShownAt(second, "Node {} fail to catch up peer {}")).isFalse();
+            assertThat(isShownAt(second, "Node {} caughtUp failed, status={}")).isFalse();
+        }
+    }
+
     private boolean isShown(String logger, String message, Object... arguments) {
         return isShown(0, logger, message, arguments);
     }

@@ -106,12 +106,14 @@ class JRaftInternalsTest {
                         + constants(NodeImpl.class, "NodeImpl$OnPreVoteRpcDone")
                         + constants(NodeImpl.class, "NodeImpl$OnRequestVoteRpcDone")
                         + constants(NodeImpl.class, "NodeImpl$ConfigurationChangeDone")
+                        + constants(NodeImpl.class, "NodeImpl$ConfigurationCtx")
                         + constants(ClosureQueueImpl.class)
                         + constants(ThreadId.class);
         assertThat(warnings)
                 .as("ElectionNoise")
                 .contains(ElectionNoise.ROUTINE_WARNINGS)
                 .contains(ElectionNoise.UNREACHABLE)
+                .contains(ElectionNoise.JOINING)
                 .contains(ElectionNoise.FIRST_COMMIT_FAILED, ElectionNoise.STEPPED_DOWN);
     }
 
