@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Saves the state of a running cluster in a file. */
@@ -27,7 +28,7 @@ import java.util.concurrent.Callable;
         description = {
             "Saves the state of the cluster to a file, from which \"restore\" can create a new"
                     + " cluster.",
-            "Exits with 1 if there is no leader."
+            "Exits with 1 if there is no leader, unless a node that has lost its files still has the state in memory."
         },
         mixinStandardHelpOptions = true,
         footer = {
@@ -127,7 +128,11 @@ final class BackupCommand implements Callable<Integer> {
         ClusterOptions clusterOptions = Objects.requireNonNull(cluster);
         String secret = clusterOptions.adminSecret();
         try (LeaderCalls leader = clusterOptions.openLeaderCalls()) {
-            new BackupDownload(leader, secret, new ProgressLines(output.err())).writeTo(out);
+            new BackupDownload(leader::ask, secret, new ProgressLines(output.err())).writeTo(out);
+        } catch (CommandException failure) {
+            if (failure.exitCode() != ExitCode.NO_LEADER || !downloadFromMemory(secret, out)) {
+                throw failure;
+            }
         }
         try {
             return Backup.read("the download", out);
@@ -136,6 +141,22 @@ final class BackupCommand implements Callable<Integer> {
                     ExitCode.CANNOT_START,
                     "the backup was damaged in transit (%s): try again"
                             .formatted(damage.getMessage()));
+        }
+    }
+
+    /** Returns false if no node has lost its files and still runs. */
+    private boolean downloadFromMemory(String secret, FileChannel out)
+            throws IOException, InterruptedException {
+        ClusterOptions clusterOptions = Objects.requireNonNull(cluster);
+        try (StatusProbe probe = new StatusProbe(clusterOptions.openCalls())) {
+            StatusReport report = probe.ask(clusterOptions.connectionOptions().resolve());
+            Optional<BackupFromMemory> source = BackupFromMemory.choose(probe.calls(), report);
+            if (source.isPresent()) {
+                output.err().println("raft-lock: " + source.get().warning());
+                new BackupDownload(source.get(), secret, new ProgressLines(output.err()))
+                        .writeTo(out);
+            }
+            return source.isPresent();
         }
     }
 

@@ -9,9 +9,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** Reads a backup from the leader, part by part. */
-record BackupDownload(LeaderCalls leader, String secret, ProgressLines progress) {
+/** Reads a backup, part by part. */
+record BackupDownload(Source source, String secret, ProgressLines progress) {
     private static final int MAX_ATTEMPTS = 5;
+
+    /** The node that sends the backup, which is normally the leader. */
+    interface Source {
+        Response read(Request.ReadBackup request) throws InterruptedException;
+    }
 
     /**
      * Writes the backup to the file. If the sending node is lost, restarts with a new backup from
@@ -39,7 +44,8 @@ record BackupDownload(LeaderCalls leader, String secret, ProgressLines progress)
         long backupId = 0;
         long length = 1;
         while (file.position() < length) {
-            Response answer = leader.ask(new Request.ReadBackup(secret, backupId, file.position()));
+            Response answer =
+                    source.read(new Request.ReadBackup(secret, backupId, file.position()));
             if (answer instanceof Response.BackupPart part) {
                 backupId = part.backup();
                 length = part.length();

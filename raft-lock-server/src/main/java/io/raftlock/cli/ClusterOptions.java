@@ -45,7 +45,12 @@ final class ClusterOptions {
     /** Returns a new {@link LeaderCalls} for this cluster, which the caller must close. */
     LeaderCalls openLeaderCalls() {
         List<HostPort> nodes = addresses();
-        return new LeaderCalls(connectionOptions().calls(user), nodes);
+        return new LeaderCalls(openCalls(), nodes);
+    }
+
+    /** Returns a new {@link NodeCalls} with the credentials, which the caller must close. */
+    NodeCalls openCalls() {
+        return connectionOptions().calls(user);
     }
 
     /** Returns a client builder configured with the endpoints, credentials and TLS options. */

@@ -6,6 +6,7 @@ import io.raftlock.protocol.Response.Members;
 import io.raftlock.protocol.Response.Membership;
 import io.raftlock.protocol.Response.NodeInfo;
 import io.raftlock.protocol.Response.NodeStatus;
+import io.raftlock.server.log.Leadership;
 import io.raftlock.server.metrics.ClusterHealth;
 
 import java.time.Instant;
@@ -70,6 +71,11 @@ sealed interface NodeAnswer {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
+        }
+
+        /** Whether the node no longer takes part, because its files were deleted. */
+        boolean hasLostData() {
+            return status.role().equals(Leadership.DATA_LOST);
         }
 
         /** Returns the id of the node's cluster, or an empty string if it is unknown. */

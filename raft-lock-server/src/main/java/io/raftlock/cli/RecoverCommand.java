@@ -105,7 +105,12 @@ final class RecoverCommand implements Callable<Integer> {
         out.printf(
                 "state       %d sessions, %d locks held%n",
                 savedState.state().sessions().size(), savedState.state().locks().size());
-        savedState.damage().ifPresent(damage -> out.printf("damage      %s%n", damage));
+        if (savedState.damage().isPresent()) {
+            out.printf("damage      %s%n", savedState.damage().get());
+            out.printf(
+                    "%nWarning: this directory is damaged, so its state may lack changes that the node"
+                            + " acknowledged. If another node is intact, or there is a newer backup, use that.%n");
+        }
         out.printf("%nWhat the cluster did after that entry is unknown.%n");
         String otherMemberIds =
                 Stream.concat(

@@ -18,7 +18,7 @@ record Redundancy(StatusReport previousReport, StatusReport currentReport) {
 
     /** Returns why it is not yet safe to restart the next node, or empty if it is safe. */
     Optional<String> whyUnsafe(NodeAnswer node) {
-        if (currentReport.leader().isEmpty()) {
+        if (currentReport.leader().isEmpty() && !hasLostData(node)) {
             return Optional.of(
                     currentReport
                             .split()
@@ -73,12 +73,20 @@ record Redundancy(StatusReport previousReport, StatusReport currentReport) {
                                 currentReport.membership().addressesInLeaderLog().size()));
     }
 
+    private static boolean hasLostData(NodeAnswer node) {
+        return node instanceof NodeAnswer.Up up && up.hasLostData();
+    }
+
     private boolean isMember(NodeAnswer node) {
         return currentReport.membership().includes(node).orElse(true);
     }
 
     /** Returns why the node does not count toward a majority; empty if it does. */
     private Optional<String> whyNotCounted(NodeAnswer node) {
+        if (hasLostData(node)) {
+            return Optional.of(
+                    "has lost its files (see \"Files were deleted\" in docs/runbook.md)");
+        }
         if (!isMember(node)) {
             return Optional.of("is not a member");
         }

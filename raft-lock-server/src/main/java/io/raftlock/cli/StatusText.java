@@ -58,6 +58,11 @@ final class StatusText {
                         health ->
                                 health.warnings()
                                         .forEach(warning -> lines.add("degraded: " + warning)));
+        for (NodeAnswer answer : report.answers()) {
+            if (answer instanceof NodeAnswer.Up up && up.hasLostData()) {
+                up.progress().ifPresent(progress -> lines.add(progress.obstacle()));
+            }
+        }
         lines.addAll(report.replicaDifferences());
         report.pendingUpgrade().map(StatusText::describePendingUpgrade).ifPresent(lines::add);
         return lines;

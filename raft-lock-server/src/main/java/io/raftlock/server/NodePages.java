@@ -49,6 +49,9 @@ final class NodePages implements AdminPages {
     @Override
     public Health health() {
         Leadership leadership = log.leadership();
+        if (leadership.role().equals(Leadership.DATA_LOST)) {
+            return new Health(false, cluster.get().progress().obstacle());
+        }
         if (leadership.leading()) {
             return servingHealth(nodeId + " leads in term " + leadership.term());
         }

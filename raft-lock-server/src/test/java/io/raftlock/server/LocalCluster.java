@@ -180,6 +180,11 @@ public final class LocalCluster implements AutoCloseable {
         return running.get(node).health().text();
     }
 
+    /** Whether the node's health check passes. */
+    public boolean isServing(int node) {
+        return running.get(node).health().isServing();
+    }
+
     /** Waits until all running nodes know a leader, and returns it. */
     public int leader() {
         Await.until(

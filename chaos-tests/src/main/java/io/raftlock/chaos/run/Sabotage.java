@@ -32,7 +32,12 @@ public final class Sabotage {
                                             "raft/storage/RocksLog",
                                             List.of(
                                                     "new WriteOptions().setSync(true)",
-                                                    "new WriteOptions().setSync(false)")))),
+                                                    "new WriteOptions().setSync(false)")),
+                                    // Nodes would otherwise notice the loss, and not start.
+                                    new SourceChange(
+                                            "raft/storage/LogCheck",
+                                            "if (floor.isPresent())",
+                                            "if (false)"))),
                     Map.entry(
                             "A_RESIZE_WAITS_UNTIL_THE_SEMAPHORE_IS_FREE",
                             List.of(

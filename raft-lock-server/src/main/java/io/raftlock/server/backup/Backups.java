@@ -6,17 +6,21 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.raft.storage.Disks;
 import io.raftlock.thread.Daemons;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -36,6 +40,12 @@ public final class Backups implements AutoCloseable {
      * response.
      */
     static final int PART_BYTES = 60_000;
+
+    /**
+     * The offset with which a new backup is requested from a node that has lost its files. Such a
+     * node must be asked explicitly, as it cannot tell whether a leader has a newer state.
+     */
+    public static final long FROM_MEMORY = -1;
 
     /** The maximum number of backups that can be downloaded at once. */
     static final int MAX_OPEN = 4;
@@ -75,15 +85,22 @@ public final class Backups implements AutoCloseable {
      * everything committed before the request.
      */
     public void read(Request.ReadBackup request, Consumer<Response> responder) {
+        Optional<Instant> lossTime = log.dataLossTime();
         if (request.backup() != 0) {
             runOnBackupThread(
                     () -> responder.accept(readPart(request.backup(), request.offset())),
+                    responder);
+        } else if (lossTime.isPresent() && request.offset() == FROM_MEMORY) {
+            runOnBackupThread(
+                    () -> responder.accept(startBackup(lossTime.get(), fallbackLocation())),
                     responder);
         } else if (log.isLeading()) {
             log.confirmLeadership(
                     isConfirmed -> {
                         if (isConfirmed) {
-                            runOnBackupThread(() -> responder.accept(startBackup()), responder);
+                            runOnBackupThread(
+                                    () -> responder.accept(startBackup(clock.instant(), location)),
+                                    responder);
                         } else {
                             responder.accept(new Response.NotLeader(""));
                         }
@@ -101,7 +118,17 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    private Response startBackup() {
+    /** Without a log, no space has to stay free. The data directory may be gone, or full. */
+    private SpoolFile.Location fallbackLocation() {
+        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+        return new SpoolFile.Location(
+                Files.isWritable(temporary)
+                        ? temporary
+                        : Disks.nearestExisting(location.directory()),
+                0);
+    }
+
+    private Response startBackup(Instant taken, SpoolFile.Location spool) {
         closeIdleFiles();
         // A finished download is kept only in case its last response was lost.
         openFiles.values().removeIf(SpoolFile::closeIfFullyRead);
@@ -110,9 +137,9 @@ public final class Backups implements AutoCloseable {
                     ErrorCode.BUSY,
                     "%d backups are being read: wait a minute and try again".formatted(MAX_OPEN));
         }
-        Backup backup = Backup.of(cluster, clock.instant(), log.read(LockStateMachine::snapshot));
+        Backup backup = Backup.of(cluster, taken, log.read(LockStateMachine::snapshot));
         try {
-            SpoolFile file = SpoolFile.write(location, backup::write);
+            SpoolFile file = SpoolFile.write(spool, backup::write);
             // Random, so that another node cannot mistake the id for one of its own.
             long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
             openFiles.put(id, file);
@@ -126,9 +153,12 @@ public final class Backups implements AutoCloseable {
             LOG.warn("A backup cannot be written", failure);
             return new Response.Refused(
                     ErrorCode.CHANGE_REFUSED,
-                    ("the leader must first write the backup to its own disk, and cannot (%s):"
-                                    + " free up disk space there, or transfer leadership to another node")
-                            .formatted(failure.getMessage()));
+                    log.dataLossTime().isPresent()
+                            ? "the node must first write the backup to %s, and cannot (%s): free up disk space there"
+                                    .formatted(spool.directory(), failure.getMessage())
+                            : ("the leader must first write the backup to its own disk, and cannot (%s):"
+                                            + " free up disk space there, or transfer leadership to another node")
+                                    .formatted(failure.getMessage()));
         }
     }
 

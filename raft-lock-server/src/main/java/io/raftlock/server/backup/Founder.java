@@ -12,6 +12,7 @@ import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.engine.Engine;
 import io.raftlock.server.raft.membership.Founding;
 import io.raftlock.server.raft.membership.Lineage;
+import io.raftlock.server.raft.storage.DamagedFileException;
 import io.raftlock.server.raft.storage.FirstFiles;
 import io.raftlock.server.raft.storage.OfflineDirectory;
 import io.raftlock.server.raft.storage.SavedState;
@@ -84,7 +85,13 @@ public final class Founder implements AutoCloseable {
 
     /** Reads the cluster state stored on this node. */
     public SavedState read() throws NodeStartException {
-        return directory.read();
+        SavedState saved = directory.read();
+        try {
+            Lineage unused = Lineage.read(config.dataDir(), config.cluster(), config.nodeId());
+            return saved;
+        } catch (DamagedFileException damage) {
+            return saved.withDamage(damage.problem());
+        }
     }
 
     /**
@@ -93,11 +100,17 @@ public final class Founder implements AutoCloseable {
      * because the period would have begun again at the node's next start.
      */
     public long graceMillis(Snapshot copy) throws NodeStartException {
-        long unfinishedGraceMillis =
-                copy.clockMillis() < copy.graceEndMillis()
-                        ? Founding.graceMillisOf(
-                                config.dataDir(), config.cluster(), config.nodeId())
-                        : 0;
+        if (copy.clockMillis() >= copy.graceEndMillis()) {
+            return FirstState.graceMillis(copy);
+        }
+        long unfinishedGraceMillis;
+        try {
+            unfinishedGraceMillis =
+                    Founding.graceMillisOf(config.dataDir(), config.cluster(), config.nodeId());
+        } catch (DamagedFileException damage) {
+            // The clock of a restored cluster starts at 0, so the period was no longer than this.
+            unfinishedGraceMillis = copy.graceEndMillis();
+        }
         return Math.max(FirstState.graceMillis(copy), unfinishedGraceMillis);
     }
 

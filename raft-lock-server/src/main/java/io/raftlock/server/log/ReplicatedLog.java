@@ -3,7 +3,9 @@ package io.raftlock.server.log;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -54,6 +56,11 @@ public interface ReplicatedLog extends LeaderLog {
     /** Returns the Raft term, which also rises with elections that nobody wins. */
     default long currentTerm() {
         return leadership().term();
+    }
+
+    /** Returns when this node stopped applying entries because its files were gone, if it did. */
+    default Optional<Instant> dataLossTime() {
+        return Optional.empty();
     }
 
     /**

@@ -4,7 +4,7 @@ package io.raftlock.server.raft;
  * Thrown if the node cannot start. The message tells the operator what was wrong, what was expected
  * and what to do.
  */
-public final class NodeStartException extends Exception {
+public class NodeStartException extends Exception {
     public NodeStartException(String message) {
         super(message);
     }

@@ -9,15 +9,16 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 
-import io.raftlock.server.metrics.Histogram;
 import io.raftlock.server.raft.Failures;
 import io.raftlock.server.raft.storage.CheckedLog;
 import io.raftlock.server.raft.storage.DataDirectory;
+import io.raftlock.server.raft.storage.OpenFiles;
 import io.raftlock.server.raft.storage.VoteStorage;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.util.Objects;
 
 /**
  * Creates the engine's storage components, which report why they fail to open. The engine itself
@@ -27,15 +28,15 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
     private final Node node;
     private final DataDirectory data;
     private final Failures failures;
-    private final Histogram syncDurations;
-    private volatile @Nullable CheckedLog log;
+    private final CheckedLog log;
+    private volatile @Nullable OpenFiles files;
 
-    public CheckedStorage(
-            Node node, DataDirectory data, Failures failures, Histogram syncDurations) {
+    /** Creates the storage around a log that is already open. */
+    public CheckedStorage(Node node, DataDirectory data, Failures failures, CheckedLog log) {
         this.node = node;
-        this.syncDurations = syncDurations;
         this.data = data;
         this.failures = failures;
+        this.log = log;
     }
 
     /**
@@ -43,21 +44,22 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
      * thread.
      */
     public long syncedIndex() {
-        CheckedLog currentLog = log;
-        return currentLog == null ? 0 : currentLog.syncedIndex();
+        return log.syncedIndex();
+    }
+
+    /** Returns the node's files. The engine must have started. */
+    public OpenFiles files() {
+        return Objects.requireNonNull(files, "not open");
     }
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-        CheckedLog newLog = new CheckedLog(Path.of(uri), failures, syncDurations);
-        log = newLog;
-        return newLog;
+        return log;
     }
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        return new VoteStorage(
-                Path.of(uri), this::hasLogOrSnapshot, failures, new ElectionBackoff(node));
+        return new VoteStorage(Path.of(uri), this::hasRun, failures, new ElectionBackoff(node));
     }
 
     @Override
@@ -68,17 +70,18 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
             public boolean init(@Nullable Void unused) {
                 return super.init(null)
                         && (hasAllEntriesAfter(getLastSnapshotIndex())
-                                || failForMissingSnapshot(uri));
+                                || failForMissingSnapshot(uri))
+                        && watchFiles();
             }
 
             /**
              * Opens the latest snapshot. If this returns null, the engine continues without one,
-             * which is correct only if the log is complete.
+             * which is correct only if the log has all its entries.
              */
             @Override
             public @Nullable SnapshotReader open() {
                 SnapshotReader reader = super.open();
-                if (reader == null && !hasAllEntriesAfter(0)) {
+                if (reader == null && !canReplace(getLastSnapshotIndex())) {
                     recordFailure(
                             "the snapshot %d in %s is damaged: %s"
                                     .formatted(getLastSnapshotIndex(), uri, DataDirectory.REBUILD));
@@ -88,10 +91,20 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
         };
     }
 
+    /** The engine opens the snapshots after the log and the vote, and before it takes part. */
+    private boolean watchFiles() {
+        files = log.watchFiles().orElse(null);
+        return files != null;
+    }
+
+    /** Whether the log has all entries that the snapshot covers. */
+    private boolean canReplace(long snapshotIndex) {
+        return hasAllEntriesAfter(0) && syncedIndex() >= snapshotIndex;
+    }
+
     /** Whether the log has all entries after the snapshot. */
     private boolean hasAllEntriesAfter(long snapshotIndex) {
-        CheckedLog openLog = log;
-        return openLog == null || openLog.getFirstLogIndex() <= snapshotIndex + 1;
+        return log.getFirstLogIndex() <= snapshotIndex + 1;
     }
 
     private boolean failForMissingSnapshot(String uri) {
@@ -106,8 +119,7 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
         failures.note(message, new IllegalStateException(message));
     }
 
-    private boolean hasLogOrSnapshot() {
-        CheckedLog openLog = log;
-        return (openLog != null && openLog.getLastLogIndex() > 0) || data.hasSnapshot();
+    private boolean hasRun() {
+        return log.getLastLogIndex() > 0 || data.mustHaveVote();
     }
 }

@@ -16,6 +16,7 @@ import org.rocksdb.WALRecoveryMode;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -118,7 +119,14 @@ public final class Engine {
     }
 
     private static void registerStorageOptions() {
-        DBOptions options = StorageOptionsFactory.getDefaultRocksDBOptions();
+        // The manifest then lists every write-ahead file but the newest, so that RocksDB notices
+        // if one is missing or shortened. The Java API has no setter for this option.
+        Properties tracking = new Properties();
+        tracking.setProperty("track_and_verify_wals_in_manifest", "true");
+        DBOptions options =
+                DBOptions.getDBOptionsFromProps(tracking)
+                        .setCreateIfMissing(true)
+                        .setCreateMissingColumnFamilies(true);
         // The default silently drops everything after a damaged record, even acknowledged entries.
         // This mode refuses to open the log, unless the damage is a torn last write.
         options.setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);

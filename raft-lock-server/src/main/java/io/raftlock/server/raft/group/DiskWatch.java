@@ -8,14 +8,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches the free space of the disk that holds the log. It has a dedicated thread, since a check
- * can block.
+ * Watches the disk that holds the log: its free space, and the node's files on it. It has a
+ * dedicated thread, since a check can block.
  */
 final class DiskWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -40,6 +41,7 @@ final class DiskWatch implements AutoCloseable {
     private final CountDownLatch closeSignal = new CountDownLatch(1);
     private final Thread thread = Daemons.newThread("raft-disk", this::run);
 
+    private volatile Runnable fileCheck = () -> {};
     private volatile DiskSpace lastReading = DiskSpace.UNKNOWN;
 
     // Owned by the watch's thread.
@@ -56,7 +58,9 @@ final class DiskWatch implements AutoCloseable {
         this.lowBytes = lowBytes;
     }
 
-    void start() {
+    /** Starts the watch, which also runs {@code checkFiles} each time. */
+    void start(Runnable checkFiles) {
+        fileCheck = checkFiles;
         thread.start();
     }
 
@@ -80,6 +84,7 @@ final class DiskWatch implements AutoCloseable {
     private void run() {
         try {
             do {
+                fileCheck.run();
                 check();
             } while (!closeSignal.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException stop) {
@@ -92,7 +97,8 @@ final class DiskWatch implements AutoCloseable {
             checkSpace(space.bytes());
             hasLastCheckFailed = false;
         } catch (IOException | RuntimeException failure) {
-            if (!hasLastCheckFailed) {
+            // The check of the files reports a missing directory.
+            if (!hasLastCheckFailed && !(failure instanceof NoSuchFileException)) {
                 hasLastCheckFailed = true;
                 LOG.warn("The free space of {} is unknown", directory, failure);
             }

@@ -25,6 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,6 +47,7 @@ final class GroupProgress implements AutoCloseable {
     private final ReplicatedState state;
     private final GroupMembers members;
     private final Supplier<DiskSpace> disk;
+    private final DataGuard data;
     private final ScheduledExecutorService executor = Engine.progress();
 
     // Set before start() is called.
@@ -61,7 +63,9 @@ final class GroupProgress implements AutoCloseable {
             GroupLeadership leadership,
             ReplicatedState state,
             GroupMembers members,
-            Supplier<DiskSpace> disk) {
+            Supplier<DiskSpace> disk,
+            DataGuard data) {
+        this.data = data;
         this.settings = settings;
         this.proposer = proposer;
         this.leadership = leadership;
@@ -107,6 +111,9 @@ final class GroupProgress implements AutoCloseable {
      */
     Leadership leadership() {
         Leadership localView = leadership.current();
+        if (data.loss().isPresent()) {
+            return new Leadership(Leadership.DATA_LOST, localView.term(), false, "");
+        }
         ProgressWatch currentWatch = watch;
         String reportedLeader =
                 currentWatch == null || localView.leading() ? "" : currentWatch.reportedLeader();
@@ -123,6 +130,10 @@ final class GroupProgress implements AutoCloseable {
 
     /** Returns whether the cluster can currently grant locks, and which voters lag behind. */
     Response.Progress current() {
+        Optional<DataGuard.Loss> loss = data.loss();
+        if (loss.isPresent()) {
+            return new Response.Progress(loss.get().message(), 0, List.of(), state.appliedIndex());
+        }
         ProgressWatch currentWatch = watch;
         boolean hasLeader = leadership().isServing(settings.nodeId());
         String outageReason = currentWatch == null ? "" : currentWatch.obstacle();
@@ -170,9 +181,8 @@ final class GroupProgress implements AutoCloseable {
                                     snapshotIndex,
                                     System.nanoTime())
                             && !isLowOnDisk();
-            node.getOptions()
-                    .setSnapshotLogIndexMargin(
-                            isPostponed ? Integer.MAX_VALUE : settings.tuning().snapshotMargin());
+            int margin = isPostponed ? Integer.MAX_VALUE : settings.tuning().snapshotMargin();
+            node.getOptions().setSnapshotLogIndexMargin(data.needsSnapshot() ? 0 : margin);
         }
 
         @Override

@@ -34,6 +34,7 @@ import io.raftlock.server.raft.membership.GraceKeeper;
 import io.raftlock.server.raft.membership.GroupSettings;
 import io.raftlock.server.raft.membership.Joining;
 import io.raftlock.server.raft.membership.Lineage;
+import io.raftlock.server.raft.storage.CheckedLog;
 import io.raftlock.server.raft.storage.DataDirectory;
 import io.raftlock.server.raft.storage.DiskSpace;
 import io.raftlock.server.raft.storage.RollbackMark;
@@ -42,6 +43,7 @@ import io.raftlock.server.raft.transport.PeerFormats;
 import io.raftlock.server.raft.transport.Replication;
 import io.raftlock.server.raft.transport.TransportNodeOptions;
 import io.raftlock.server.raft.transport.TransportSettings;
+import io.raftlock.thread.Daemons;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +51,9 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -85,6 +89,7 @@ public final class RaftGroup implements ReplicatedLog {
     private final ExecutorService rpcExecutor = Engine.rpc();
     private final ExecutorService snapshotWriter;
     private final DiskWatch diskWatch;
+    private final DataGuard dataGuard;
     private final Proposer proposer;
     private final GroupLeadership leadership;
     private final GroupProgress progress;
@@ -93,6 +98,7 @@ public final class RaftGroup implements ReplicatedLog {
     // Set by start, each before its first use.
     private volatile @Nullable Node node;
     private volatile @Nullable NettyRpcServer server;
+    private volatile @Nullable CheckedLog checkedLog;
     private volatile @Nullable LeaderWatch leaderWatch;
 
     private volatile boolean isStopped;
@@ -132,7 +138,8 @@ public final class RaftGroup implements ReplicatedLog {
         diskWatch =
                 new DiskWatch(
                         settings.storage().directory(), freeSpace, settings.storage().lowBytes());
-        failures = new Failures(fatalHandler);
+        dataGuard = new DataGuard(settings.nodeId(), fatalHandler, this::stopEngine);
+        failures = new Failures(dataGuard);
         members = new GroupMembers(settings, fatalHandler);
         state = new ReplicatedState(members::onMembershipChanged);
         callbacks = Engine.callbacks(settings.cluster());
@@ -141,7 +148,8 @@ public final class RaftGroup implements ReplicatedLog {
                 new GroupLeadership(
                         settings, proposer, () -> node, members::idAt, this::view, callbacks);
         progress =
-                new GroupProgress(settings, proposer, leadership, state, members, diskWatch::last);
+                new GroupProgress(
+                        settings, proposer, leadership, state, members, diskWatch::last, dataGuard);
     }
 
     // -- start
@@ -216,11 +224,11 @@ public final class RaftGroup implements ReplicatedLog {
             DataDirectory directory = members.join(joining, rpcServer, () -> isStopped);
             RollbackMark rollbackMark = new RollbackMark(directory, settings.nodeId());
             rollbackMark.requireAbsent();
+            CheckedLog openedLog = openLog(directory);
             proposer.start(clusterClock);
             Node newNode = NodeInternals.create(settings.cluster(), joining.self());
             node = newNode;
-            CheckedStorage storage =
-                    new CheckedStorage(newNode, directory, failures, metrics().syncs());
+            CheckedStorage storage = new CheckedStorage(newNode, directory, failures, openedLog);
             init(
                     newNode,
                     EngineOptions.set(
@@ -246,7 +254,8 @@ public final class RaftGroup implements ReplicatedLog {
             catchUp.start(log, rpcServer.leaderRequests());
             members.watchJoin(newNode, rpcServer.leaderRequests());
             rpcServer.init(null);
-            diskWatch.start();
+            dataGuard.watch(storage.files(), log::snapshot, this::replaceSnapshot);
+            diskWatch.start(dataGuard::check);
         } catch (NodeStartException failure) {
             abortStart();
             throw failure;
@@ -257,6 +266,16 @@ public final class RaftGroup implements ReplicatedLog {
                             .formatted(settings.storage().directory(), failure),
                     failure);
         }
+    }
+
+    private CheckedLog openLog(DataDirectory directory) throws NodeStartException {
+        CheckedLog log = new CheckedLog(directory.log(), failures, metrics().syncs());
+        checkedLog = log;
+        if (!log.open()) {
+            Failures.Failure failure = Objects.requireNonNull(failures.startFailed());
+            throw new NodeStartException(failure.what(), failure.cause());
+        }
+        return log;
     }
 
     private ApplyAdapter stateMachine(
@@ -289,6 +308,8 @@ public final class RaftGroup implements ReplicatedLog {
 
     private void abortStart() {
         shutDown(Polling.deadlineIn(FAILED_START_TIMEOUT));
+        // An engine that has failed to start may leave the log open and locked.
+        Optional.ofNullable(checkedLog).ifPresent(CheckedLog::shutdown);
         members.close();
     }
 
@@ -318,6 +339,13 @@ public final class RaftGroup implements ReplicatedLog {
         } else {
             LOG.error("The engine did not stop in time: the data directory stays locked");
         }
+    }
+
+    /** Stops the engine in the background, and keeps the state and the lock on the directory. */
+    private void stopEngine() {
+        proposer.close();
+        Daemons.newThread("raft-stop", () -> shutDown(Polling.deadlineIn(SHUTDOWN_TIMEOUT)))
+                .start();
     }
 
     /** Stops whatever has been started; returns false if the engine still runs at the deadline. */
@@ -512,6 +540,11 @@ public final class RaftGroup implements ReplicatedLog {
         return leadership.metrics();
     }
 
+    @Override
+    public Optional<Instant> dataLossTime() {
+        return dataGuard.loss().map(DataGuard.Loss::time);
+    }
+
     /** Returns the free space of the log's disk, as last seen. */
     public DiskSpace diskSpace() {
         return diskWatch.last();
@@ -528,6 +561,14 @@ public final class RaftGroup implements ReplicatedLog {
         } else {
             currentNode.snapshot(status -> callbacks.execute(() -> onDone.accept(status.isOk())));
         }
+    }
+
+    /** The engine takes no snapshot without a new entry, so a leader adds one. */
+    private void replaceSnapshot() {
+        if (isLeading()) {
+            proposer.propose(new Command.Stamp(), verdict -> {});
+        }
+        requestSnapshot();
     }
 
     /**

@@ -7,6 +7,7 @@ import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;
+import io.raftlock.server.raft.storage.DamagedFileException;
 import io.raftlock.server.raft.storage.DataDirectory;
 
 import java.io.IOException;
@@ -120,12 +121,17 @@ public record Census(
     }
 
     private static Enrollment savedEnrollment(GroupSettings settings) throws NodeStartException {
-        return DataDirectory.membership(
-                        settings.storage().directory(),
-                        settings.cluster(),
-                        settings.nodeId(),
-                        Enrollment::parse)
-                .orElseGet(Census::emptyEnrollment);
+        try {
+            return DataDirectory.membership(
+                            settings.storage().directory(),
+                            settings.cluster(),
+                            settings.nodeId(),
+                            Enrollment::parse)
+                    .orElseGet(Census::emptyEnrollment);
+        } catch (DamagedFileException damage) {
+            // A recovery then asks only the configured members.
+            return emptyEnrollment();
+        }
     }
 
     private static Enrollment emptyEnrollment() {

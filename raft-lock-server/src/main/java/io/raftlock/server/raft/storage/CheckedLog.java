@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The Raft engine's log storage. It checks the log for damage before opening it, and reports the
@@ -32,27 +33,37 @@ import java.util.Objects;
 public final class CheckedLog implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedLog.class);
 
+    private final Path root;
     private final Path directory;
+    private final LogFloor floor;
     private final Failures failures;
     private final Histogram syncDurations;
     private final WalRoom walPreallocator;
     private final RecentEntries recentEntries = new RecentEntries();
 
-    // Set by init().
+    // Set by open() and init().
     private @Nullable RocksLog log;
     private @Nullable LogEntryEncoder encoder;
     private @Nullable LogEntryDecoder decoder;
     private String group = "";
+
+    private volatile @Nullable OpenFiles files;
 
     /** The index passed to the last {@link #truncatePrefix} call. The next call truncates there. */
     private long deferredTruncationIndex;
 
     private volatile long syncedIndex;
 
-    /** Creates a log that records the duration of each append in {@code syncDurations}. */
+    /**
+     * Creates a log that records the duration of each append in {@code syncDurations}.
+     *
+     * @param directory the log's subdirectory of a data directory
+     */
     public CheckedLog(Path directory, Failures failures, Histogram syncDurations) {
         this.syncDurations = syncDurations;
         this.directory = directory;
+        this.root = Objects.requireNonNull(directory.toAbsolutePath().getParent());
+        this.floor = new LogFloor(root);
         this.failures = failures;
         this.walPreallocator = new WalRoom(directory);
     }
@@ -67,33 +78,61 @@ public final class CheckedLog implements LogStorage {
 
     // -- open and close
 
+    /**
+     * Checks and opens the log, or reports a failure and returns false. Call this before the engine
+     * is created: an engine whose {@link #init} fails never releases its threads.
+     */
+    public boolean open() {
+        try {
+            // Check for damage first, because RocksDB writes even to a damaged log on opening it.
+            Optional<String> damage = LogCheck.prepare(root, directory);
+            if (damage.isEmpty()) {
+                RocksLog rocksLog = RocksLog.open(directory);
+                log = rocksLog;
+                syncedIndex = Math.max(rocksLog.last(), rocksLog.first() - 1);
+                // A log that has a floor has just been checked for gaps.
+                damage =
+                        LogFloor.read(root).isPresent() ? damage : LogCheck.findGap(root, rocksLog);
+            }
+            return damage.isEmpty() || failInit(damageMessage("(" + damage.get() + ")"));
+        } catch (IOException | RocksDBException failure) {
+            return failInit(failure);
+        }
+    }
+
     @Override
     public boolean init(LogStorageOptions options) {
         group = options.getGroupId();
         encoder = options.getLogEntryCodecFactory().encoder();
         decoder = options.getLogEntryCodecFactory().decoder();
+        if (log == null && !open()) {
+            return false;
+        }
         try {
-            // Check for damage first, because RocksDB writes even to a damaged log on opening it.
-            WalCheck.Result walCheck = WalCheck.check(directory);
-            if (walCheck.damage().isPresent()) {
-                return failInit(damageMessage("(" + walCheck.damage().get() + ")"));
-            }
-            walCheck.truncateTornWrites();
-            RocksLog rocksLog = RocksLog.open(directory);
-            log = rocksLog;
-            dropPlaceholder(rocksLog);
-            syncedIndex = Math.max(rocksLog.last(), rocksLog.first() - 1);
-            rocksLog.forEachConfiguration(
-                    entry -> addConfiguration(entry, options.getConfigurationManager()));
+            dropPlaceholder(log());
+            log().forEachConfiguration(
+                            entry -> addConfiguration(entry, options.getConfigurationManager()));
             return true;
+        } catch (RocksDBException failure) {
+            return failInit(failure);
+        }
+    }
+
+    /**
+     * Starts to keep the {@link LogFloor}. Must be called once the vote has been saved, and before
+     * the node votes or stores an entry.
+     *
+     * @return the files of the running node, or empty if a failure has been reported
+     */
+    public Optional<OpenFiles> watchFiles() {
+        try {
+            OpenFiles openFiles = new OpenFiles(root, log(), floor);
+            openFiles.saveFloor();
+            files = openFiles;
+            return Optional.of(openFiles);
         } catch (IOException | RocksDBException failure) {
-            shutdown();
-            return failInit(
-                    DiskFault.of(directory, failure) == null
-                            ? damageMessage("(" + failure.getMessage() + ")")
-                            : "the log in %s cannot be opened %s"
-                                    .formatted(
-                                            directory, DiskFault.explain(directory, failure, "")));
+            recordFailure("the log", "read", failure);
+            return Optional.empty();
         }
     }
 
@@ -105,6 +144,7 @@ public final class CheckedLog implements LogStorage {
         LogEntry last = read(rocksLog.last());
         if (last != null && last.getId().getTerm() == 0) {
             rocksLog.restartAt(last.getId().getIndex());
+            syncedIndex = rocksLog.first() - 1;
         }
     }
 
@@ -124,6 +164,11 @@ public final class CheckedLog implements LogStorage {
 
     @Override
     public void shutdown() {
+        OpenFiles openFiles = files;
+        if (openFiles != null) {
+            openFiles.close();
+        }
+        floor.close();
         RocksLog openLog = log;
         if (openLog != null) {
             openLog.close();
@@ -268,6 +313,7 @@ public final class CheckedLog implements LogStorage {
     private boolean tryWrite(Write write) {
         try {
             write.run();
+            floor.raise(log().sequence());
             return true;
         } catch (RocksDBException failure) {
             recordFailure("the log", "written", failure);
@@ -301,7 +347,16 @@ public final class CheckedLog implements LogStorage {
                 .formatted(directory, details, DataDirectory.REBUILD);
     }
 
+    private boolean failInit(Exception failure) {
+        return failInit(
+                DiskFault.of(directory, failure) == null
+                        ? damageMessage("(" + failure.getMessage() + ")")
+                        : "the log in %s cannot be opened %s"
+                                .formatted(directory, DiskFault.explain(directory, failure, "")));
+    }
+
     private boolean failInit(String message) {
+        shutdown();
         failures.report(message, new IllegalStateException(message));
         return false;
     }

@@ -22,12 +22,11 @@ import java.util.stream.Stream;
  * while it is open.
  */
 public final class DataDirectory implements AutoCloseable {
-    /**
-     * Advice to the operator for a damaged log or snapshot. It does not apply to a damaged vote.
-     */
+    /** Advice to the operator for a directory with a missing or damaged file. */
     public static final String REBUILD =
-            "keep it as it is, and rebuild the node from the leader's snapshot, as described in"
-                    + " docs/runbook.md under \"Rebuild a node\"";
+            "if the other nodes have a leader, move the data directory aside and run \"raft-lock"
+                    + " members replace\", otherwise use \"raft-lock recover\" (see \"Rebuild a node\""
+                    + " in docs/runbook.md)";
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
@@ -36,9 +35,14 @@ public final class DataDirectory implements AutoCloseable {
     static final String IDENTITY = "identity";
     static final String MEMBERSHIP = "membership";
     static final String HISTORY = "history";
+    static final String LOG_DIRECTORY = "log";
+    static final String META = "meta";
+    static final String SNAPSHOT = "snapshot";
+
+    private static final String DISK_ID_PREFIX = "disk=";
 
     /** The subdirectories for the log, the vote and the snapshots. */
-    static final List<String> RAFT_SUBDIRECTORIES = List.of("log", "meta", "snapshot");
+    static final List<String> RAFT_SUBDIRECTORIES = List.of(LOG_DIRECTORY, META, SNAPSHOT);
 
     private final Path root;
     private final FileChannel lock;
@@ -54,7 +58,7 @@ public final class DataDirectory implements AutoCloseable {
      * Reads the node's saved membership without modifying the directory. Returns empty if the
      * directory is new, or was written by a version that did not save the membership.
      *
-     * @throws NodeStartException if the directory belongs to another node
+     * @throws NodeStartException if the directory belongs to another node, or has lost the file
      */
     public static <T> Optional<T> membership(
             Path root, String cluster, String nodeId, Function<String, T> parser)
@@ -62,18 +66,41 @@ public final class DataDirectory implements AutoCloseable {
         Path file = root.resolve(MEMBERSHIP);
         try {
             checkIdentity(root, new Identity(cluster, nodeId));
-            return Files.exists(file)
-                    ? Optional.of(parser.apply(Files.readString(file)))
-                    : Optional.empty();
+            if (Files.exists(file)) {
+                return Optional.of(parser.apply(Files.readString(file)));
+            }
+            if (hasRun(root)) {
+                throw new DamagedFileException(file, "is missing");
+            }
+            return Optional.empty();
         } catch (IOException failure) {
             throw unusable(root, failure);
         } catch (IllegalArgumentException damage) {
-            throw new NodeStartException(
-                    ("file %s is damaged (%s): restore it exactly as it was when the node last"
-                                    + " ran, or do not start it again")
-                            .formatted(file, damage.getMessage()),
-                    damage);
+            throw new DamagedFileException(file, "is damaged (%s)".formatted(damage.getMessage()));
         }
+    }
+
+    /** Returns the disk id in the membership file, if there is such a file. */
+    static Optional<String> diskId(Path root) throws IOException {
+        Path file = root.resolve(MEMBERSHIP);
+        return (Files.exists(file) ? Files.readAllLines(file) : List.<String>of())
+                .stream()
+                        .filter(line -> line.startsWith(DISK_ID_PREFIX))
+                        .map(line -> line.substring(DISK_ID_PREFIX.length()))
+                        .findFirst();
+    }
+
+    /**
+     * Whether the node has certainly saved a vote and a membership. Versions without a {@link
+     * LogFloor} leave no such proof.
+     */
+    private static boolean hasRun(Path root) {
+        return Files.exists(LogFloor.pathIn(root));
+    }
+
+    /** Whether the node has certainly saved a vote, even if its log is empty. */
+    public boolean mustHaveVote() {
+        return hasRun(root) || !isMissingOrEmpty(snapshot());
     }
 
     /**
@@ -152,16 +179,16 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     public Path log() {
-        return root.resolve("log");
+        return root.resolve(LOG_DIRECTORY);
     }
 
     /** Returns the directory for Raft's metadata: the term and the vote. */
     public Path meta() {
-        return root.resolve("meta");
+        return root.resolve(META);
     }
 
     public Path snapshot() {
-        return root.resolve("snapshot");
+        return root.resolve(SNAPSHOT);
     }
 
     /**
@@ -169,10 +196,6 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static Path history(Path root) {
         return root.resolve(HISTORY);
-    }
-
-    public boolean hasSnapshot() {
-        return !isMissingOrEmpty(snapshot());
     }
 
     /** Unlocks the directory. */
@@ -191,9 +214,12 @@ public final class DataDirectory implements AutoCloseable {
         if (!Files.exists(root)) {
             return;
         }
-        Identity owner = Identity.read(root);
+        Identity owner = Identity.read(root, ownIdentity);
         if (owner == null) {
             OfflineDirectory.requireNoInterruptedReplacement(root);
+            if (Files.exists(root.resolve(META).resolve(VoteStorage.FILE))) {
+                throw new DamagedFileException(root.resolve(IDENTITY), "is missing");
+            }
             requireEmpty(root);
         } else {
             owner.requireSame(ownIdentity, root);
@@ -246,7 +272,7 @@ public final class DataDirectory implements AutoCloseable {
     private static void prepare(Path root, Identity ownIdentity)
             throws IOException, NodeStartException {
         checkIdentity(root, ownIdentity);
-        if (Identity.read(root) == null) {
+        if (!Files.exists(root.resolve(IDENTITY))) {
             for (String subdirectory : RAFT_SUBDIRECTORIES) {
                 Files.createDirectories(root.resolve(subdirectory));
             }
@@ -256,9 +282,8 @@ public final class DataDirectory implements AutoCloseable {
             if (!Files.isDirectory(root.resolve(subdirectory))) {
                 throw new NodeStartException(
                         ("data directory %s is missing \"%s\", and a node without its log or its"
-                                        + " vote endangers the cluster: restore it exactly as it was when"
-                                        + " the node last ran, or do not start it again")
-                                .formatted(root, subdirectory));
+                                        + " vote endangers the cluster: %s")
+                                .formatted(root, subdirectory, REBUILD));
             }
         }
     }
@@ -266,12 +291,18 @@ public final class DataDirectory implements AutoCloseable {
     /** The node that the directory belongs to. */
     private record Identity(String cluster, String nodeId) {
 
-        static @Nullable Identity read(Path root) throws IOException, NodeStartException {
+        static @Nullable Identity read(Path root, Identity expected)
+                throws IOException, NodeStartException {
             Path file = root.resolve(IDENTITY);
             if (!Files.exists(file)) {
                 return null;
             }
-            List<String> lines = Files.readAllLines(file, StandardCharsets.UTF_8);
+            String content = Files.readString(file);
+            if (expected.text().startsWith(content)
+                    && !expected.text().strip().equals(content.strip())) {
+                throw new DamagedFileException(file, "is damaged (it is incomplete)");
+            }
+            List<String> lines = content.lines().toList();
             if (lines.isEmpty() || !lines.get(0).equals(FORMAT)) {
                 throw new NodeStartException(
                         ("data directory %s does not have the format that this version supports"
@@ -281,9 +312,8 @@ public final class DataDirectory implements AutoCloseable {
             if (lines.size() != 3
                     || !lines.get(1).startsWith("cluster=")
                     || !lines.get(2).startsWith("node=")) {
-                throw new NodeStartException(
-                        "file %s is damaged: it should contain the format, cluster and node"
-                                .formatted(file));
+                throw new DamagedFileException(
+                        file, "is damaged (it should contain the format, cluster and node)");
             }
             return new Identity(
                     lines.get(1).substring("cluster=".length()),
@@ -306,9 +336,11 @@ public final class DataDirectory implements AutoCloseable {
 
         /** Writes the whole file or nothing, even if the machine crashes. */
         void write(Path root) throws IOException {
-            List<String> lines = List.of(FORMAT, "cluster=" + cluster, "node=" + nodeId);
-            String content = String.join("\n", lines) + "\n";
-            DurableFile.write(root.resolve(IDENTITY), content.getBytes(StandardCharsets.UTF_8));
+            DurableFile.write(root.resolve(IDENTITY), text().getBytes(StandardCharsets.UTF_8));
+        }
+
+        private String text() {
+            return String.join("\n", FORMAT, "cluster=" + cluster, "node=" + nodeId) + "\n";
         }
     }
 }

@@ -7,7 +7,9 @@ import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Optional;
 
 /**
  * Queries the file system of a path. Use this class instead of {@link Files#getFileStore}, which
@@ -64,6 +66,20 @@ public final class Disks {
     /** Creates and deletes a file in the directory, to find out whether that is possible. */
     public static void tryWriting(Path directory) throws IOException {
         Files.deleteIfExists(Files.createTempFile(directory, SCRATCH_PREFIX, null));
+    }
+
+    /** Returns what identifies the file itself, such as its inode, if the platform tells. */
+    static Optional<Object> fileKey(Path file) throws IOException {
+        return Optional.ofNullable(Files.readAttributes(file, BasicFileAttributes.class).fileKey());
+    }
+
+    /** Whether the path still leads to the file that had this {@link #fileKey}. */
+    static boolean isSameFile(Path file, Optional<Object> key) throws IOException {
+        try {
+            return fileKey(file).equals(key);
+        } catch (NoSuchFileException missing) {
+            return false;
+        }
     }
 
     /** Returns the path, or its nearest parent that exists. */

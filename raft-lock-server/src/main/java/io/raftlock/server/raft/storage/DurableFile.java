@@ -27,6 +27,13 @@ public final class DurableFile {
         forceName(file);
     }
 
+    /** Syncs a file that was overwritten in place. */
+    static void forceContent(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.force(false);
+        }
+    }
+
     /** Deletes the file, if it exists, so that it does not reappear after a crash. */
     static void delete(Path file) throws IOException {
         if (Files.deleteIfExists(file)) {

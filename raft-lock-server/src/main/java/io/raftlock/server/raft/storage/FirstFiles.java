@@ -32,6 +32,8 @@ public record FirstFiles(String cluster, Member voter, String membership, Snapsh
             VoteFile.create(
                     directory.meta().resolve(VoteStorage.FILE),
                     new VoteFile.Vote(TERM, PeerId.emptyPeer().toString()));
+            // An empty floor promises no entries, but proves that the files above were there.
+            DurableFile.write(LogFloor.pathIn(root), new byte[0]);
             SnapshotDirectory snapshot = new SnapshotDirectory(state, INDEX, TERM, voter);
             snapshot.write(directory.snapshot().resolve(snapshot.name()));
         }

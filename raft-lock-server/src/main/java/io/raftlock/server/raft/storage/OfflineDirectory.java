@@ -75,9 +75,7 @@ public final class OfflineDirectory implements AutoCloseable {
                     Optional<Path> unused = offlineDirectory.finishReplacement();
                     offlineDirectory.wasInterrupted = true;
                 }
-                // Throws if the directory belongs to another node.
-                Optional<String> unused =
-                        DataDirectory.membership(root, cluster, nodeId, Function.identity());
+                requireOwnDirectory(root, cluster, nodeId);
                 PrivateDirectory.restrict(root);
                 return offlineDirectory;
             } catch (IOException | NodeStartException failure) {
@@ -86,6 +84,19 @@ public final class OfflineDirectory implements AutoCloseable {
             }
         } catch (IOException failure) {
             throw DataDirectory.unusable(root, failure);
+        }
+    }
+
+    private static void requireOwnDirectory(Path root, String cluster, String nodeId)
+            throws NodeStartException {
+        try {
+            Optional<String> unused =
+                    DataDirectory.membership(root, cluster, nodeId, Function.identity());
+        } catch (DamagedFileException damage) {
+            // Such a directory is what a recovery is for.
+            if (!DataDirectory.hasVoted(root)) {
+                throw damage;
+            }
         }
     }
 

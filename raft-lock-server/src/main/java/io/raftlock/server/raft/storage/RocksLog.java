@@ -8,10 +8,12 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -21,6 +23,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
@@ -34,11 +38,16 @@ import java.util.function.Consumer;
  * RocksDBLogStorage} does not guarantee this, as it truncates in the background and without an
  * fsync.
  *
- * <p>One thread writes, any thread reads.
+ * <p>One thread writes entries; any thread reads and flushes.
  */
 final class RocksLog implements AutoCloseable {
     private static final byte[] CONFIGURATIONS = bytes("Configuration");
     private static final byte[] FIRST_INDEX = bytes("meta/firstLogIndex");
+
+    /** A key that never has a value, so that deleting it changes nothing. */
+    private static final byte[] UNUSED_KEY = bytes("meta/unused");
+
+    private static final String MANIFEST_PREFIX = "MANIFEST-";
 
     /**
      * How many range deletions fill a memtable. Nested ranges, as earlier versions wrote them, cost
@@ -66,31 +75,55 @@ final class RocksLog implements AutoCloseable {
      */
     private long deletedBeforeIndex;
 
-    private RocksLog(DBOptions options, ColumnFamilyOptions familyOptions, Path directory)
+    private RocksLog(
+            DBOptions options,
+            ColumnFamilyOptions familyOptions,
+            Path directory,
+            boolean isReadOnly)
             throws RocksDBException {
         this.options = options;
         this.familyOptions = familyOptions;
+        List<ColumnFamilyDescriptor> descriptors =
+                List.of(
+                        new ColumnFamilyDescriptor(CONFIGURATIONS, familyOptions),
+                        new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions));
         List<ColumnFamilyHandle> families = new ArrayList<>();
         db =
-                RocksDB.open(
-                        options,
-                        directory.toString(),
-                        List.of(
-                                new ColumnFamilyDescriptor(CONFIGURATIONS, familyOptions),
-                                new ColumnFamilyDescriptor(
-                                        RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions)),
-                        families);
+                isReadOnly
+                        ? RocksDB.openReadOnly(options, directory.toString(), descriptors, families)
+                        : RocksDB.open(options, directory.toString(), descriptors, families);
         configurations = families.get(0);
         entries = families.get(1);
     }
 
     /** Opens the log in the given directory, creating it if there is none. */
     static RocksLog open(Path directory) throws RocksDBException {
-        Class<?> optionsKey = RocksDBLogStorage.class;
-        DBOptions options = StorageOptionsFactory.getRocksDBOptions(null, optionsKey);
+        DBOptions options = StorageOptionsFactory.getRocksDBOptions(null, RocksDBLogStorage.class);
         // Without direct I/O, syncing an SST file flushes many MiB at once, which stalls the
         // fsync of log entries.
         options.setUseDirectIoForFlushAndCompaction(DirectWrites.arePossible(directory));
+        return open(directory, options, /* isReadOnly= */ false);
+    }
+
+    /** Opens an existing log without changing any file. */
+    static RocksLog openReadOnly(Path directory) throws RocksDBException {
+        DBOptions options = StorageOptionsFactory.getRocksDBOptions(null, RocksDBLogStorage.class);
+        return open(directory, options, /* isReadOnly= */ true);
+    }
+
+    /** Opens a copy of a log to read what is left, even if write-ahead files are missing. */
+    static RocksLog openRemains(Path directory) throws RocksDBException {
+        DBOptions options =
+                new DBOptions()
+                        .setCreateIfMissing(true)
+                        .setCreateMissingColumnFamilies(true)
+                        .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
+        return open(directory, options, /* isReadOnly= */ false);
+    }
+
+    private static RocksLog open(Path directory, DBOptions options, boolean isReadOnly)
+            throws RocksDBException {
+        Class<?> optionsKey = RocksDBLogStorage.class;
         ColumnFamilyOptions familyOptions =
                 StorageOptionsFactory.getRocksDBColumnFamilyOptions(null, optionsKey)
                         .useFixedLengthPrefixExtractor(Long.BYTES)
@@ -100,7 +133,7 @@ final class RocksLog implements AutoCloseable {
                                         null, optionsKey));
         RocksLog log;
         try {
-            log = new RocksLog(options, familyOptions, directory);
+            log = new RocksLog(options, familyOptions, directory, isReadOnly);
         } catch (RocksDBException failure) {
             familyOptions.close();
             options.close();
@@ -144,6 +177,19 @@ final class RocksLog implements AutoCloseable {
                                 : 0L;
                     }
                 });
+    }
+
+    /** Returns the first index after the given one that lies within the log, but has no entry. */
+    OptionalLong firstMissingAfter(long index) throws RocksDBException {
+        long expected = Math.max(firstIndex, index + 1);
+        try (RocksIterator iterator = db.newIterator(entries, readOptions)) {
+            for (iterator.seek(key(expected)); hasEntry(iterator); iterator.next(), expected++) {
+                if (index(iterator) != expected) {
+                    return OptionalLong.of(expected);
+                }
+            }
+        }
+        return OptionalLong.empty();
     }
 
     /**
@@ -254,6 +300,59 @@ final class RocksLog implements AutoCloseable {
                     db.deleteFilesInRanges(configurations, truncatedRange, false);
                     return true;
                 });
+    }
+
+    /** Returns the number of the last write, which RocksDB publishes only once it is on disk. */
+    long sequence() {
+        return whileOpen(db::getLatestSequenceNumber);
+    }
+
+    LogFloor.Position position() throws RocksDBException {
+        RocksDB.LiveFiles live = whileOpen(() -> db.getLiveFiles(false));
+        long manifest =
+                namesOf(live).stream()
+                        .filter(name -> name.startsWith(MANIFEST_PREFIX))
+                        .mapToLong(name -> Long.parseLong(name.substring(MANIFEST_PREFIX.length())))
+                        .findFirst()
+                        .orElse(0);
+        return new LogFloor.Position(sequence(), manifest, live.manifestFileSize);
+    }
+
+    static String manifestName(long number) {
+        return String.format(Locale.ROOT, "%s%06d", MANIFEST_PREFIX, number);
+    }
+
+    /** Returns the names of the files that the log needs, apart from the write-ahead files. */
+    List<String> liveFiles() throws RocksDBException {
+        return namesOf(whileOpen(() -> db.getLiveFiles(false)));
+    }
+
+    private static List<String> namesOf(RocksDB.LiveFiles live) {
+        // Each name starts with a slash.
+        return live.files.stream()
+                .map(name -> name.substring(1))
+                .filter(name -> !name.startsWith("OPTIONS"))
+                .toList();
+    }
+
+    /** Returns the number below which all write-ahead files are obsolete. */
+    long oldestNeededWal() throws RocksDBException {
+        return whileOpen(() -> db.getLongProperty("rocksdb.min-log-number-to-keep"));
+    }
+
+    /** Moves all writes so far into tables, and starts a new write-ahead file. */
+    void flush() throws RocksDBException {
+        try (Batch batch = batch();
+                FlushOptions flushOptions = new FlushOptions().setAllowWriteStall(true)) {
+            // RocksDB would keep an empty write-ahead file.
+            batch.writes.delete(configurations, UNUSED_KEY);
+            write(batch);
+            whileOpen(
+                    () -> {
+                        db.flush(flushOptions, List.of(entries, configurations));
+                        return true;
+                    });
+        }
     }
 
     private interface Operation<T, E extends Exception> {

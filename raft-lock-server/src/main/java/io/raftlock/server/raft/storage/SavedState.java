@@ -1,7 +1,6 @@
 package io.raftlock.server.raft.storage;
 
 import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_META_FILE;
-import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_PREFIX;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -23,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -52,38 +50,76 @@ public record SavedState(
      *     writes to any log that it opens
      */
     static SavedState read(Path root, Path scratch) throws IOException {
-        Instant writeTime = lastWritten(root);
-        long index = 0;
-        long term = 0;
-        Snapshot state = Snapshot.EMPTY;
-        Optional<Path> snapshot = lastSnapshot(root.resolve("snapshot"));
-        if (snapshot.isPresent()) {
-            index = indexOf(snapshot.get());
-            term = termOf(snapshot.get());
-            try {
-                state =
-                        SnapshotFile.read(
-                                snapshot.get().resolve(SnapshotFile.NAME), Formats.NEWEST);
-            } catch (IOException | DamagedSnapshotException damage) {
-                String message =
-                        "the snapshot %s is damaged (%s)"
-                                .formatted(snapshot.get(), damage.getMessage());
-                return new SavedState(state, index, term, writeTime, Optional.of(message));
+        SavedState snapshot = readSnapshot(root);
+        if (snapshot.damage().isPresent()) {
+            return snapshot;
+        }
+        SavedState saved = readLog(root, scratch, snapshot);
+        for (String subdirectory : DataDirectory.RAFT_SUBDIRECTORIES) {
+            if (!Files.isDirectory(root.resolve(subdirectory))) {
+                saved = saved.withDamage("directory %s is missing".formatted(subdirectory));
             }
         }
-        copyLog(root.resolve("log"), scratch);
-        WalCheck.Result walCheck = WalCheck.check(scratch);
-        if (walCheck.damage().isPresent()) {
-            String message = "the log after entry %d: %s".formatted(index, walCheck.damage().get());
-            return new SavedState(state, index, term, writeTime, Optional.of(message));
+        return VoteStorage.damageIn(root.resolve(DataDirectory.META))
+                .map(saved::withDamage)
+                .orElse(saved);
+    }
+
+    /** Returns a copy that reports this damage too. */
+    public SavedState withDamage(String text) {
+        String all = damage.map(earlier -> earlier + "; " + text).orElse(text);
+        return new SavedState(state, lastIndex, lastTerm, lastWritten, Optional.of(all));
+    }
+
+    private static SavedState readSnapshot(Path root) throws IOException {
+        Path snapshots = root.resolve(DataDirectory.SNAPSHOT);
+        long index = SnapshotDirectory.newestIndex(snapshots);
+        Instant writeTime = lastWritten(root);
+        if (index == 0) {
+            return new SavedState(Snapshot.EMPTY, 0, 0, writeTime, Optional.empty());
         }
-        walCheck.truncateTornWrites();
-        try (RocksLog log = RocksLog.open(scratch)) {
-            return replay(log, new SavedState(state, index, term, writeTime, Optional.empty()));
-        } catch (RocksDBException damage) {
-            String message = "the log after entry %d: %s".formatted(index, damage.getMessage());
-            return new SavedState(state, index, term, writeTime, Optional.of(message));
+        Path snapshot = SnapshotDirectory.pathOf(snapshots, index);
+        long term = termOf(snapshot);
+        try {
+            Snapshot state = SnapshotFile.read(snapshot.resolve(SnapshotFile.NAME), Formats.NEWEST);
+            return new SavedState(state, index, term, writeTime, Optional.empty());
+        } catch (IOException | DamagedSnapshotException damage) {
+            String message =
+                    "the snapshot %s is damaged (%s)".formatted(snapshot, damage.getMessage());
+            return new SavedState(Snapshot.EMPTY, index, term, writeTime, Optional.of(message));
         }
+    }
+
+    /** Applies as much of the log as can be read. */
+    private static SavedState readLog(Path root, Path scratch, SavedState snapshot)
+            throws IOException {
+        copyLog(root.resolve(DataDirectory.LOG_DIRECTORY), scratch);
+        Optional<String> damage;
+        try {
+            damage = LogCheck.prepare(root, scratch);
+        } catch (RocksDBException failure) {
+            damage = Optional.of(String.valueOf(failure.getMessage()));
+        }
+        SavedState saved = snapshot;
+        // RocksDB may never return from a damaged record.
+        WalCheck.Result wal = WalCheck.check(scratch);
+        if (wal.damage().isEmpty()) {
+            wal.truncateTornWrites();
+            try (RocksLog log = RocksLog.openRemains(scratch)) {
+                saved = replay(log, snapshot);
+            } catch (RocksDBException failure) {
+                damage = Optional.of(String.valueOf(failure.getMessage()));
+            }
+        }
+        if (damage.isPresent()) {
+            String text = damage.get().replace(scratch.toString(), DataDirectory.LOG_DIRECTORY);
+            saved =
+                    saved.withDamage(
+                            "the log after entry %d: %s".formatted(snapshot.lastIndex(), text));
+        }
+        return snapshot.lastIndex() > 0 && snapshot.lastTerm() == 0
+                ? saved.withDamage("the snapshot's metadata is unreadable")
+                : saved;
     }
 
     private static SavedState replay(RocksLog log, SavedState snapshot) throws RocksDBException {
@@ -107,30 +143,24 @@ public record SavedState(
         return new SavedState(machine.snapshot(), last, term, snapshot.lastWritten(), damage);
     }
 
-    private static Optional<Path> lastSnapshot(Path directory) throws IOException {
-        try (Stream<Path> paths = Files.list(directory)) {
-            return paths.filter(each -> indexOf(each) > 0)
-                    .max(Comparator.comparingLong(SavedState::indexOf));
-        }
-    }
-
     /** Returns the snapshot's last included term, or 0 if its metadata is unreadable. */
-    private static long termOf(Path snapshot) throws IOException {
+    private static long termOf(Path snapshot) {
         LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
-        boolean isRead = table.loadFromFile(snapshot.resolve(JRAFT_SNAPSHOT_META_FILE).toString());
-        return isRead && table.hasMeta() ? table.getMeta().getLastIncludedTerm() : 0;
-    }
-
-    private static long indexOf(Path snapshot) {
-        String name = String.valueOf(snapshot.getFileName());
-        return name.startsWith(JRAFT_SNAPSHOT_PREFIX)
-                ? Long.parseLong(name.substring(JRAFT_SNAPSHOT_PREFIX.length()))
-                : 0;
+        try {
+            boolean isRead =
+                    table.loadFromFile(snapshot.resolve(JRAFT_SNAPSHOT_META_FILE).toString());
+            return isRead && table.hasMeta() ? table.getMeta().getLastIncludedTerm() : 0;
+        } catch (IOException unreadable) {
+            return 0;
+        }
     }
 
     /** Copies the log. SST files are immutable, so they are hard-linked where possible. */
     private static void copyLog(Path log, Path targetDirectory) throws IOException {
         Files.createDirectories(targetDirectory);
+        if (!Files.exists(log)) {
+            return;
+        }
         try (Stream<Path> files = Files.list(log)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Path copy = targetDirectory.resolve(String.valueOf(file.getFileName()));
@@ -153,6 +183,9 @@ public record SavedState(
     private static Instant lastWritten(Path root) throws IOException {
         FileTime last = FileTime.fromMillis(0);
         for (String subdirectory : DataDirectory.RAFT_SUBDIRECTORIES) {
+            if (!Files.exists(root.resolve(subdirectory))) {
+                continue;
+            }
             try (Stream<Path> files = Files.walk(root.resolve(subdirectory))) {
                 List<Path> regularFiles = files.filter(Files::isRegularFile).toList();
                 for (Path file : regularFiles) {

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -30,13 +31,13 @@ import java.util.function.BooleanSupplier;
  */
 public final class VoteStorage implements RaftMetaStorage {
     static final String FILE = "vote";
+    private static final String LEGACY_FILE = "raft_meta";
 
     private static final Logger LOG = LoggerFactory.getLogger(VoteStorage.class);
 
     private static final String DO_NOT_RESTART_ADVICE =
-            ": restore nothing and do not start it again, as it could cause a second leader to be"
-                    + " elected; the cluster continues while a majority of its members is alive"
-                    + " (see \"A machine is lost for good\" in docs/runbook.md)";
+            ", so do not start it again with this data, as it could help to elect a second leader: "
+                    + DataDirectory.REBUILD;
 
     private static final String REPAIR_ADVICE =
             "check that the user that runs the node has write access to it and that its disk"
@@ -47,7 +48,7 @@ public final class VoteStorage implements RaftMetaStorage {
     /** The engine's own file, which earlier versions used. */
     private final Path legacyFile;
 
-    private final BooleanSupplier hasLogOrSnapshot;
+    private final BooleanSupplier hasRun;
     private final Failures failures;
     private final Listener listener;
     private @Nullable NodeImpl node;
@@ -66,18 +67,14 @@ public final class VoteStorage implements RaftMetaStorage {
     /**
      * Creates the storage without touching any file.
      *
-     * @param hasLogOrSnapshot returns whether the node has a log or a snapshot, and therefore must
-     *     have a vote
+     * @param hasRun returns whether the node has run before, and therefore must have a vote
      */
     public VoteStorage(
-            Path directory,
-            BooleanSupplier hasLogOrSnapshot,
-            Failures failures,
-            Listener listener) {
+            Path directory, BooleanSupplier hasRun, Failures failures, Listener listener) {
         this.listener = listener;
         this.path = directory.resolve(FILE);
-        this.legacyFile = directory.resolve("raft_meta");
-        this.hasLogOrSnapshot = hasLogOrSnapshot;
+        this.legacyFile = directory.resolve(LEGACY_FILE);
+        this.hasRun = hasRun;
         this.failures = failures;
     }
 
@@ -118,13 +115,29 @@ public final class VoteStorage implements RaftMetaStorage {
         voteFile.save(vote);
     }
 
+    /** Describes what is wrong with the vote of a stopped node, if anything. */
+    static Optional<String> damageIn(Path directory) {
+        Path path = directory.resolve(FILE);
+        if (!Files.exists(path)) {
+            return Files.exists(directory.resolve(LEGACY_FILE))
+                    ? Optional.empty()
+                    : Optional.of("the vote is missing");
+        }
+        try {
+            VoteFile.open(path).close();
+            return Optional.empty();
+        } catch (IOException damage) {
+            return Optional.of("the vote is unreadable (%s)".formatted(damage.getMessage()));
+        }
+    }
+
     private Vote initialVote() throws IOException {
         if (Files.exists(legacyFile)) {
             StablePBMeta meta = new ProtoBufFile(legacyFile.toString()).load();
             return new Vote(meta.getTerm(), meta.getVotedfor());
         }
-        if (hasLogOrSnapshot.getAsBoolean()) {
-            throw new DamagedVoteException("is missing, but the log is there");
+        if (hasRun.getAsBoolean()) {
+            throw new DamagedVoteException("is missing, but the node has run before");
         }
         return new Vote(term, votedFor.toString());
     }

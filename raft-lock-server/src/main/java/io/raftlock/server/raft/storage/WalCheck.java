@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -32,7 +33,8 @@ import java.util.zip.CRC32C;
  * is truncated before RocksDB opens the log.
  */
 final class WalCheck {
-    private static final String SUFFIX = ".log";
+    /** The names are increasing numbers of six digits or more. */
+    private static final Pattern NAME = Pattern.compile("[0-9]{1,18}\\.log");
 
     // Records are stored in blocks and never cross a block boundary. Layout: masked CRC32C of type
     // and payload (4 bytes), length of the payload (2), type (1), payload.
@@ -86,8 +88,11 @@ final class WalCheck {
      * @param damage a description for the operator, if there is any damage
      * @param tornFiles undamaged files that end with a torn write, each with the offset of that
      *     write
+     * @param hasUnwrittenSectors whether a torn write has a hole, so that RocksDB cannot read its
+     *     file before that is truncated
      */
-    record Result(Optional<String> damage, Map<Path, Integer> tornFiles) {
+    record Result(
+            Optional<String> damage, Map<Path, Integer> tornFiles, boolean hasUnwrittenSectors) {
         Result {
             tornFiles = Map.copyOf(tornFiles);
         }
@@ -112,6 +117,7 @@ final class WalCheck {
         List<Path> files = filesOf(directory);
         Map<Path, Integer> tornFiles = new HashMap<>();
         boolean hasLaterRecords = false;
+        boolean hasUnwrittenSectors = false;
         for (int i = files.size() - 1; i >= 0; i--) {
             Path file = files.get(i);
             WalCheck check = new WalCheck(read(file));
@@ -120,14 +126,15 @@ final class WalCheck {
                 String message =
                         "file %s is damaged at byte %d"
                                 .formatted(file.getFileName(), damage.getAsLong());
-                return new Result(Optional.of(message), Map.of());
+                return new Result(Optional.of(message), Map.of(), false);
             }
             if (check.isIncomplete()) {
                 tornFiles.put(file, check.endOfRecords);
+                hasUnwrittenSectors |= !check.isCutOff();
             }
             hasLaterRecords |= check.endOfIntactFragments > 0;
         }
-        return new Result(Optional.empty(), tornFiles);
+        return new Result(Optional.empty(), tornFiles, hasUnwrittenSectors);
     }
 
     /** Returns the files of the log, the newest last. */
@@ -136,8 +143,7 @@ final class WalCheck {
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
-            // The names are increasing numbers of six digits or more.
-            return files.filter(file -> file.toString().endsWith(SUFFIX))
+            return files.filter(file -> NAME.matcher(String.valueOf(file.getFileName())).matches())
                     .sorted(
                             Comparator.comparingInt((Path file) -> file.toString().length())
                                     .thenComparing(Comparator.naturalOrder()))
@@ -176,6 +182,16 @@ final class WalCheck {
 
     private boolean isIncomplete() {
         return endOfContent > endOfIntactFragments || endOfRecords < endOfIntactFragments;
+    }
+
+    /** Whether the file merely ends within its last write, which RocksDB tolerates. */
+    private boolean isCutOff() {
+        int offset = endOfIntactFragments;
+        if (bytes.limit() - offset < HEADER) {
+            return true;
+        }
+        int type = bytes.get(offset + TYPE_OFFSET);
+        return type >= FULL && type <= LAST && endOfFragment(offset) > bytes.limit();
     }
 
     /**

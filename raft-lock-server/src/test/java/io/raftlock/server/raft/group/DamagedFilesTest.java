@@ -19,6 +19,7 @@ import java.util.Map;
 class DamagedFilesTest {
     private static final int COMMANDS = 80;
     private static final String VOTE = "meta/vote";
+    private static final String FLOOR = "meta/log-floor";
 
     /** Within each of the two copies of the vote. */
     private static final int FIRST_COPY = 20;
@@ -80,8 +81,9 @@ class DamagedFilesTest {
             for (int lost : new int[] {1, 5, 100, 3_000}) {
                 group.halt(down);
                 StoredFiles.cutOff(StoredFiles.find(group.data(down).resolve("log"), ".log"), lost);
-                // A torn write was never acknowledged. These entries were, so change to a leader
-                // that cannot know.
+                // A torn write was never acknowledged. These entries were, so remove the witnesses:
+                // the floor, and the leader that knows.
+                Files.delete(group.data(down).resolve(FLOOR));
                 group.makeLeader(group.follower());
                 group.perform(TestGroup.acquire(session, 5_000 + lost, "c" + lost));
                 group.start(down);
@@ -128,7 +130,7 @@ class DamagedFilesTest {
         }
     }
 
-    /** Follows "Rebuild a node" in docs/runbook.md. */
+    /** Replaces the log and the snapshot by hand, as the runbook of 0.1.0 advised. */
     private static void rebuild(TestGroup group, SessionId session, String down) throws Exception {
         acquireMany(group, session, 2_000);
         String leader = group.leaderId();
@@ -141,6 +143,9 @@ class DamagedFilesTest {
                         .resolve("snapshot")
                         .resolve(newestSnapshot(group.data(leader)).getFileName()));
         group.perform(TestGroup.acquire(session, 5_000, "while it is copied"));
+        // An emptied log looks like a lost one, unless the floor goes too.
+        assertThatThrownBy(() -> group.start(down)).hasMessageContaining("members replace");
+        Files.delete(group.data(down).resolve(FLOOR));
         group.start(down);
         group.awaitEqualStates();
         group.makeLeader(down);

@@ -96,7 +96,7 @@ class DiskWatchTest {
                             return 0;
                         },
                         LOW);
-        stuck.start();
+        stuck.start(() -> {});
         assertThat(asked.await(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
         long start = System.nanoTime();
         stuck.close();

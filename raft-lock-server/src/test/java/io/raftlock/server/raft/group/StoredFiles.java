@@ -14,6 +14,7 @@ import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.engine.Engine;
+import io.raftlock.server.raft.storage.DataDirectory;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -22,11 +23,13 @@ import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -85,7 +88,7 @@ public final class StoredFiles {
     }
 
     /** Returns a checksum of each file, by its path. */
-    static Map<String, Long> checksums(Path directory) throws IOException {
+    public static Map<String, Long> checksums(Path directory) throws IOException {
         Map<String, Long> checksums = new TreeMap<>();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -128,6 +131,21 @@ public final class StoredFiles {
                 });
     }
 
+    /** Durably creates the files that a log needs around it, with a new disk id. */
+    public static Path createDataDirectory(Path root) throws IOException {
+        try (DataDirectory directory = DataDirectory.open(root, READERS, "n1")) {
+            Files.writeString(
+                    directory.meta().resolve("vote"),
+                    "any",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.SYNC);
+            directory.saveMembership("disk=" + UUID.randomUUID() + "\n");
+            return root;
+        } catch (NodeStartException failure) {
+            throw new IOException(failure);
+        }
+    }
+
     /** Opens the log as the engine does, without checking it for damage. */
     public static LogStorage openLog(Path log) {
         return open(new RocksDBLogStorage(log.toString(), withoutStatistics()));
@@ -140,6 +158,11 @@ public final class StoredFiles {
     }
 
     public static LogStorage open(LogStorage storage) {
+        assertThat(tryOpen(storage)).as("log opens").isTrue();
+        return storage;
+    }
+
+    public static boolean tryOpen(LogStorage storage) {
         try {
             Engine.prepareStorage(Path.of("target"));
         } catch (NodeStartException impossible) {
@@ -150,8 +173,7 @@ public final class StoredFiles {
         options.setGroupId(READERS);
         options.setConfigurationManager(new ConfigurationManager());
         options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
-        assertThat(storage.init(options)).as("log opens").isTrue();
-        return storage;
+        return storage.init(options);
     }
 
     /** Returns an entry of term 1. */

@@ -99,7 +99,7 @@ class OfflineDirectoryTest {
     void theDirectoryOfARunningNodeOrOfAnotherOneIsLeftAlone() throws Exception {
         Path root = parent.resolve("data");
         try (DataDirectory running = DataDirectory.open(root, CLUSTER, "n2")) {
-            assertThat(running.hasSnapshot()).isFalse();
+            assertThat(running.mustHaveVote()).isFalse();
             assertThatThrownBy(() -> OfflineDirectory.open(root, CLUSTER, "n2"))
                     .hasMessageContaining("is in use by another process");
         }
