@@ -34,7 +34,7 @@ final class WalFiles {
 
     /** Returns a file that the log needs, and that no longer has what was written to it. */
     Optional<Path> findLost() throws RocksDBException {
-        for (Map.Entry<Path, Seen> file : seen.entrySet()) {
+        for (Map.Entry<Path, Seen> file : Map.copyOf(seen).entrySet()) {
             // RocksDB stops needing a file before it deletes it, so ask in this order.
             boolean isIntact = isIntact(file.getKey(), file.getValue());
             if (!isNeeded(file.getKey())) {
@@ -45,9 +45,12 @@ final class WalFiles {
         }
         try {
             // A listing can miss both the file that RocksDB creates and the one that it deletes.
-            return rememberFiles() || rememberFiles()
-                    ? Optional.empty()
-                    : Optional.of(directory.resolve("*.log"));
+            for (int listing = 0; listing < 2; listing++) {
+                if (rememberFiles()) {
+                    return Optional.empty();
+                }
+            }
+            return Optional.of(directory.resolve("*.log"));
         } catch (IOException | UncheckedIOException unknown) {
             return Optional.empty();
         }
