@@ -64,6 +64,18 @@ class KeyTest {
     }
 
     @Test
+    void aKeyThatIsExtendedKeepsItsAge() {
+        log.advanceMillis(1_000);
+        run(take(5_000, "a"));
+        log.advanceMillis(4_000);
+        run(change(Action.PROLONG, NO_VALUE, 5_000, "a"));
+
+        AgeScan scan = new AgeScan(List.of(), 7_000, wait -> 0);
+        scan.advance(reader -> reader.accept(log.machine().inventory()));
+        assertThat(scan.holdMillis()).isEqualTo(6_000);
+    }
+
+    @Test
     void format7RemembersTheLongestExpiryAndKeepsTheGracePeriodShort() {
         run(take(LIMIT, "a"));
         assertThat(log.machine().keyLimits().longestMillis()).as("in format 6").isZero();
