@@ -255,13 +255,14 @@ check_no_bootstrap() {
 }
 
 check_deleted_data() {
-    local pid session
+    local pid session code=0
     pid=$(property raft-lock MainPID)
     session=$(http POST open-session '{"ttlMillis": 3600000}' | field session)
     rm -r "$data"
     patience_seconds=20 await has_health 503
     [[ $(http POST acquire "{\"session\": \"$session\", \"requestId\": 1, \"name\": \"lost\"}") != *'"token"'* ]]
-    RAFT_LOCK_CACHE_DIR=none raft-lock check n1 --timeout 60s >check.log 2>&1 && failed "$(cat check.log)"
+    RAFT_LOCK_CACHE_DIR=none raft-lock check n1 --timeout 60s >check.log 2>&1 || code=$?
+    [[ $code == [16] ]] || failed "$(cat check.log)"
     RAFT_LOCK_CACHE_DIR=none raft-lock backup rescued.backup --timeout 60s >/dev/null
     [[ $(property raft-lock MainPID) == "$pid" ]]
     passed "deleted data directory: $(tail -n 1 check.log)"
