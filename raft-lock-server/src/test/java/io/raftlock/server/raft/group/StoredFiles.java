@@ -14,6 +14,7 @@ import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.engine.Engine;
+import io.raftlock.server.raft.storage.CheckedLog;
 import io.raftlock.server.raft.storage.DataDirectory;
 
 import java.io.IOException;
@@ -158,11 +159,20 @@ public final class StoredFiles {
     }
 
     public static LogStorage open(LogStorage storage) {
-        assertThat(tryOpen(storage)).as("log opens").isTrue();
+        assertThat(init(storage)).as("log opens").isTrue();
         return storage;
     }
 
-    public static boolean tryOpen(LogStorage storage) {
+    public static boolean tryOpen(CheckedLog log) {
+        return init(log);
+    }
+
+    /** Appends an entry of term 1, and returns whether it is on disk. */
+    public static boolean append(CheckedLog log, long index, byte[] data) {
+        return log.appendEntry(entry(index, data));
+    }
+
+    private static boolean init(LogStorage storage) {
         try {
             Engine.prepareStorage(Path.of("target"));
         } catch (NodeStartException impossible) {

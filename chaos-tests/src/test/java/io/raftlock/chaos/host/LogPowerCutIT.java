@@ -2,8 +2,6 @@ package io.raftlock.chaos.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.alipay.sofa.jraft.entity.LogEntry;
-
 import io.raftlock.harness.host.Cleanup;
 import io.raftlock.server.Effort;
 import io.raftlock.server.metrics.Histogram;
@@ -12,7 +10,6 @@ import io.raftlock.server.raft.group.StoredFiles;
 import io.raftlock.server.raft.storage.CheckedLog;
 import io.raftlock.server.raft.storage.OpenFiles;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,9 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * Cuts the power under a log that does little else than its bookkeeping: it starts a new
  * write-ahead file several times a second, and its floor is synced or created anew all the time.
  */
-@Tag("slow")
-class LogPowerCutTest {
-    private static final long DISK_BYTES = 1L << 30;
+class LogPowerCutIT {
+    private static final long DISK_BYTES = 4L << 30;
+    private static final int CUTS_PER_DISK = 10;
     private static final int MAX_UPTIME_MILLIS = 400;
     private static final int KEPT_ENTRIES = 100;
 
@@ -35,6 +32,7 @@ class LogPowerCutTest {
 
     private final long seed = Long.getLong("power.seed", System.nanoTime());
     private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicLong entries = new AtomicLong();
     private volatile boolean isOff;
 
     @Test
@@ -43,28 +41,36 @@ class LogPowerCutTest {
         NativeTools tools = NativeTools.compile(folder.resolve("tools"));
         Random random = new Random(seed);
         try (Cleanup cleanup = Cleanup.open(Cleanup.defaultFolder())) {
-            LoopDisk disk =
-                    LoopDisk.create(
-                            cleanup, tools, "log", folder, folder.resolve("disk"), DISK_BYTES);
-            Path root = StoredFiles.createDataDirectory(disk.folder().resolve("data"));
-            long promised = 0;
-            for (int cut = 0; cut <= Effort.scale(100); cut++) {
-                Failures failures = new Failures((what, cause) -> {});
-                CheckedLog log = new CheckedLog(root.resolve("log"), failures, new Histogram());
-                try {
-                    assertThat(StoredFiles.tryOpen(log))
-                            .as(() -> "seed %d: %s".formatted(seed, failures.startFailed()))
-                            .isTrue();
-                    assertThat(log.getLastLogIndex())
-                            .as("seed %d", seed)
-                            .isGreaterThanOrEqualTo(promised);
-                    promised = workUntilCut(log, root, disk, random);
-                } finally {
-                    log.shutdown();
+            for (int number = 0; number < Effort.scale(10); number++) {
+                String name = "log" + number;
+                try (LoopDisk disk =
+                        LoopDisk.create(cleanup, tools, name, folder, folder.resolve(name), DISK_BYTES)) {
+                    cutRepeatedly(disk, random);
                 }
-                disk.remount();
             }
-            assertThat(promised).isGreaterThan(KEPT_ENTRIES);
+        }
+        assertThat(entries).hasValueGreaterThan(KEPT_ENTRIES);
+    }
+
+    private void cutRepeatedly(LoopDisk disk, Random random) throws Exception {
+        Path root = StoredFiles.createDataDirectory(disk.folder().resolve("data"));
+        acknowledged.set(0);
+        long promised = 0;
+        for (int cut = 0; cut <= CUTS_PER_DISK; cut++) {
+            Failures failures = new Failures((what, cause) -> {});
+            CheckedLog log = new CheckedLog(root.resolve("log"), failures, new Histogram());
+            try {
+                assertThat(StoredFiles.tryOpen(log))
+                        .as(() -> "seed %d: %s".formatted(seed, failures.startFailed()))
+                        .isTrue();
+                assertThat(log.getLastLogIndex()).as("seed %d", seed).isGreaterThanOrEqualTo(promised);
+                promised = workUntilCut(log, root, disk, random);
+            } finally {
+                log.shutdown();
+            }
+            // Unmaps the files that the check of the log has read.
+            System.gc();
+            disk.remount();
         }
     }
 
@@ -101,11 +107,11 @@ class LogPowerCutTest {
 
     private void append(CheckedLog log, byte[] content) {
         for (long index = log.syncedIndex() + 1; !isOff; index++) {
-            LogEntry entry = StoredFiles.entry(index, content);
-            if (!log.appendEntry(entry)) {
+            if (!StoredFiles.append(log, index, content)) {
                 return;
             }
             acknowledged.set(index);
+            entries.incrementAndGet();
             if (index % KEPT_ENTRIES == 0) {
                 try {
                     log.truncatePrefix(index - 1);
