@@ -7,7 +7,16 @@ enum Gauge {
     DESCRIPTORS("file descriptors", 300, 16),
     THREADS("threads", 150, 8),
     DISK("data directory, MiB", 256, 32),
-    LATENCY("median acquire and release, ms", 500, 25);
+    LATENCY("median acquire and release, ms", 500, 25),
+
+    /** The heap in a {@link Phase}, whose light load allows a much closer bound. */
+    PHASE_HEAP("live heap, KiB", 65_536, 512),
+
+    /** The threads in a {@link Phase}, which is short enough for pools to grow and shrink. */
+    PHASE_THREADS("threads", 150, 24),
+
+    /** Has one sample: the mean over a {@link Phase}. */
+    LOG("log lines per minute", 30, 0);
 
     final String title;
 
