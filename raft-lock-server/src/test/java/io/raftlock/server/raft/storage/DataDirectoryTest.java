@@ -116,7 +116,7 @@ class DataDirectoryTest {
         Files.writeString(temp.resolve("identity"), "format=1\nclus");
         assertRefused(temp, "c", "n1", "is damaged");
         Files.writeString(temp.resolve("identity"), "");
-        assertRefused(temp, "c", "n1", "does not have the format");
+        assertRefused(temp, "c", "n1", "is damaged");
     }
 
     @Test
