@@ -44,7 +44,8 @@ class LogPowerCutIT {
             for (int number = 0; number < Effort.scale(10); number++) {
                 String name = "log" + number;
                 try (LoopDisk disk =
-                        LoopDisk.create(cleanup, tools, name, folder, folder.resolve(name), DISK_BYTES)) {
+                        LoopDisk.create(
+                                cleanup, tools, name, folder, folder.resolve(name), DISK_BYTES)) {
                     cutRepeatedly(disk, random);
                 }
             }
@@ -63,7 +64,9 @@ class LogPowerCutIT {
                 assertThat(StoredFiles.tryOpen(log))
                         .as(() -> "seed %d: %s".formatted(seed, failures.startFailed()))
                         .isTrue();
-                assertThat(log.getLastLogIndex()).as("seed %d", seed).isGreaterThanOrEqualTo(promised);
+                assertThat(log.getLastLogIndex())
+                        .as("seed %d", seed)
+                        .isGreaterThanOrEqualTo(promised);
                 promised = workUntilCut(log, root, disk, random);
             } finally {
                 log.shutdown();
