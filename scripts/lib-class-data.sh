@@ -30,6 +30,8 @@ write_archive() {
     # The marker keeps commands that start together from writing it too, and stays if that fails.
     find "$cache" -maxdepth 1 -name "$kind-*.jsa.*" -mmin +60 -exec rm -rf {} + || true
     mkdir "$archive.busy" || return 0
+    # A writer that is stopped early can leave its work directory, at each restart of a failing node.
+    rm -rf "$archive".?????? || true
     (
         for file in /proc/self/fd/*; do
             fd=${file##*/}

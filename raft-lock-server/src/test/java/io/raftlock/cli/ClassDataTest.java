@@ -95,6 +95,18 @@ class ClassDataTest {
     }
 
     @Test
+    void whatAnInterruptedWriterLeftBehindDoesNotPileUp() {
+        String script =
+                """
+                archive=$(echo "$RAFT_LOCK_CACHE_DIR"/*.jsa)
+                rm -f "$archive"; mkdir "$archive.a1B2c3"
+                raft-lock locks
+                ls "$RAFT_LOCK_CACHE_DIR" | grep -o '[^.]*$'
+                """;
+        assertThat(installed.run(WITH_COPY + script)).isEqualTo("no locks\nbusy");
+    }
+
+    @Test
     void theArchiveOfAnImageNeedsNoCache() {
         String script =
                 "trap 'rm commands.jsa' EXIT; cp first/*.jsa commands.jsa; RAFT_LOCK_CACHE_DIR=none source_of";
