@@ -85,7 +85,7 @@ public final class Backups implements AutoCloseable {
      * everything committed before the request.
      */
     public void read(Request.ReadBackup request, Consumer<Response> responder) {
-        Optional<Instant> lossTime = log.dataLossTime();
+        Optional<Instant> lossTime = log.timeSinceDataLoss().map(clock.instant()::minus);
         if (request.backup() != 0) {
             runOnBackupThread(
                     () -> responder.accept(readPart(request.backup(), request.offset())),
@@ -153,7 +153,7 @@ public final class Backups implements AutoCloseable {
             LOG.warn("A backup cannot be written", failure);
             return new Response.Refused(
                     ErrorCode.CHANGE_REFUSED,
-                    log.dataLossTime().isPresent()
+                    log.timeSinceDataLoss().isPresent()
                             ? "the node must first write the backup to %s, and cannot (%s): free up disk space there"
                                     .formatted(spool.directory(), failure.getMessage())
                             : ("the leader must first write the backup to its own disk, and cannot (%s):"

@@ -3,7 +3,7 @@ package io.raftlock.server.log;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 
-import java.time.Instant;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -58,8 +58,8 @@ public interface ReplicatedLog extends LeaderLog {
         return leadership().term();
     }
 
-    /** Returns when this node stopped applying entries because its files were gone, if it did. */
-    default Optional<Instant> dataLossTime() {
+    /** Returns how long ago this node stopped taking part because its files were gone. */
+    default Optional<Duration> timeSinceDataLoss() {
         return Optional.empty();
     }
 

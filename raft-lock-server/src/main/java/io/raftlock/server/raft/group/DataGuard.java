@@ -10,7 +10,6 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -26,7 +25,11 @@ final class DataGuard implements FatalHandler {
     private static final Logger LOG = LoggerFactory.getLogger(DataGuard.class);
 
     /** What the operator is told about a loss, and when it was noticed. */
-    record Loss(String message, Instant time) {}
+    record Loss(String message, long noticedNanos) {
+        Duration age() {
+            return Duration.ofNanos(System.nanoTime() - noticedNanos);
+        }
+    }
 
     private record Watched(OpenFiles files, LongSupplier snapshotIndex, Runnable takeSnapshot) {}
 
@@ -107,7 +110,7 @@ final class DataGuard implements FatalHandler {
                                 + " leader, run \"raft-lock backup\" before you stop any node (see \"Files"
                                 + " were deleted\" in docs/runbook.md)")
                         .formatted(nodeId, file);
-        if (loss.compareAndSet(null, new Loss(message, Instant.now()))) {
+        if (loss.compareAndSet(null, new Loss(message, System.nanoTime()))) {
             LOG.error(message);
             stopEngine.run();
         }

@@ -51,7 +51,6 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -541,8 +540,8 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     @Override
-    public Optional<Instant> dataLossTime() {
-        return dataGuard.loss().map(DataGuard.Loss::time);
+    public Optional<Duration> timeSinceDataLoss() {
+        return dataGuard.loss().map(DataGuard.Loss::age);
     }
 
     /** Returns the free space of the log's disk, as last seen. */
