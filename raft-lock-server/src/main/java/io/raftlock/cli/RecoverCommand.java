@@ -108,8 +108,13 @@ final class RecoverCommand implements Callable<Integer> {
         if (savedState.damage().isPresent()) {
             out.printf("damage      %s%n", savedState.damage().get());
             out.printf(
-                    "%nWarning: this directory is damaged, so its state may lack changes that the node"
-                            + " acknowledged. If another node is intact, or there is a newer backup, use that.%n");
+                    "%nWarning: this directory is damaged, %s. If another node is intact, or there is"
+                            + " a newer backup, use that. The grace period covers only the sessions"
+                            + " that are left, so set --grace to your applications' longest TTL.%n",
+                    savedState.lastIndex() == 0
+                            ? "and NONE of its state can be read: the new cluster has no users, and"
+                                    + " is open to everyone"
+                            : "so its state may lack changes that the node acknowledged");
         }
         out.printf("%nWhat the cluster did after that entry is unknown.%n");
         String otherMemberIds =

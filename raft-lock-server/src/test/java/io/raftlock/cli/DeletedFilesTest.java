@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Files are deleted under running nodes. {@link LocalCluster} fails a test if a node exits. */
@@ -155,6 +156,59 @@ class DeletedFilesTest {
                                             "--config",
                                             cluster.configFile(0).toString()))
                     .isZero();
+        }
+    }
+
+    @Test
+    void aUserWhoMayAdministerGetsTheBackupFromMemory() throws IOException {
+        try (LocalCluster cluster = LocalCluster.in(folder).start()) {
+            CapturedProgram admin = CapturedProgram.operating(cluster);
+            assertThat(admin.run("users", "add", "ops")).isZero();
+            Path secret =
+                    Files.writeString(
+                            folder.resolve("ops.secret"),
+                            admin.out().lines().findFirst().orElseThrow());
+            Path wrong = Files.writeString(folder.resolve("wrong.secret"), "not-the-secret-of-ops");
+            assertThat(admin.run("users", "grant", "ops", "administer")).as(admin.err()).isZero();
+            delete(cluster, 0, "");
+            awaitLoss(cluster, 0);
+
+            CapturedProgram intruder = new CapturedProgram();
+            CompletableFuture<Integer> refused = backUpAsOps(intruder, cluster, wrong);
+            CapturedProgram ops = new CapturedProgram();
+            assertThat(backUpAsOps(ops, cluster, secret).join()).as(ops.err()).isZero();
+            assertThat(refused.join()).isEqualTo(ExitCode.CANNOT_START);
+            assertThat(intruder.err()).contains("may not administer");
+        }
+    }
+
+    private static CompletableFuture<Integer> backUpAsOps(
+            CapturedProgram program, LocalCluster cluster, Path secret) {
+        return program.with("RAFT_LOCK_ENDPOINTS", cluster.clientAddress(0))
+                .start(
+                        "backup",
+                        secret + ".backup",
+                        "--user",
+                        "ops",
+                        "--secret-file",
+                        secret.toString());
+    }
+
+    @Test
+    void aRecoveryThatCanReadNothingSaysSoAndDoesNotLookAdvanced() throws IOException {
+        try (LocalCluster cluster = LocalCluster.in(folder).start()) {
+            cluster.stop(0);
+            String config = cluster.configFile(0).toString();
+            // The log of a recovered cluster starts after its snapshot.
+            assertThat(new CapturedProgram().run("recover", "--yes", "--config", config)).isZero();
+            cluster.heal();
+            cluster.stop(0);
+            delete(cluster, 0, "snapshot/.*/state");
+
+            CapturedProgram recover = new CapturedProgram();
+            assertThat(recover.run("recover", "--yes", "--config", config)).isZero();
+            assertThat(recover.out())
+                    .contains("last entry  0 of term 0", "NONE of its state", "--grace");
         }
     }
 

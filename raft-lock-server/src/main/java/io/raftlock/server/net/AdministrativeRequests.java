@@ -145,7 +145,9 @@ final class AdministrativeRequests {
                 affectedLocks.isEmpty()
                         ? permissions.allows(caller, Right.Action.ADMINISTER, "")
                         : affectedLocks.stream().allMatch(name -> mayForceRelease(caller, name));
-        if (hasRight) {
+        boolean isRescue = isBackupFromMemory(frame.request());
+        if (hasRight
+                || (isRescue && permissions.allowsLocally(caller, Right.Action.ADMINISTER, ""))) {
             handler.accept(new Call(connection, callId, caller.name()));
             return;
         }
@@ -154,7 +156,9 @@ final class AdministrativeRequests {
         boolean reliesOnCredentials = secret.isEmpty() && caller.hasCredentials();
         if (refusal == null) {
             handler.accept(new Call(connection, callId, Permissions.ADMIN_SECRET_USER.name()));
-        } else if ((reliesOnCredentials || !affectedLocks.isEmpty()) && !log.isLeading()) {
+        } else if ((reliesOnCredentials || !affectedLocks.isEmpty())
+                && !log.isLeading()
+                && !isRescue) {
             // Only the leader is sure to have the current rights.
             connection.send(callId, answers.notLeader());
         } else {
@@ -163,6 +167,13 @@ final class AdministrativeRequests {
                     permissions.denied(
                             caller, reliesOnCredentials ? denialMessage.get() : refusal.message()));
         }
+    }
+
+    /** Whether this node has lost its files, and is asked for more than a leader's new backup. */
+    private boolean isBackupFromMemory(Request request) {
+        return request instanceof Request.ReadBackup read
+                && read.offset() != 0
+                && log.timeSinceDataLoss().isPresent();
     }
 
     private boolean mayForceRelease(Caller caller, LockName name) {

@@ -4,6 +4,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 
@@ -51,12 +52,18 @@ final class Permissions {
      * is empty. Always false on a follower.
      */
     boolean allows(Caller caller, Right.Action action, String lock) {
-        return log.isLeading()
-                && log.read(
-                        state -> {
-                            User user = caller.authenticate(state.access());
-                            return user != null && user.may(action, lock);
-                        });
+        return log.isLeading() && log.read(state -> may(state, caller, action, lock));
+    }
+
+    /** Like {@link #allows}, by the rights that this node knows, which may be out of date. */
+    boolean allowsLocally(Caller caller, Right.Action action, String lock) {
+        return log.permits(state -> may(state, caller, action, lock));
+    }
+
+    private static boolean may(
+            LockStateMachine state, Caller caller, Right.Action action, String lock) {
+        User user = caller.authenticate(state.access());
+        return user != null && user.may(action, lock);
     }
 
     /** Audits a command that the state machine has denied, and returns the refusal to send. */

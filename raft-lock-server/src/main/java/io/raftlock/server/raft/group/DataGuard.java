@@ -128,7 +128,8 @@ final class DataGuard implements FatalHandler {
             if (loss.get() == null) {
                 fatalHandler.fatal(message, cause);
             } else {
-                LOG.warn("The node stays up to serve backups, although {}", message);
+                // The message may advise a restart, which would discard the state in memory.
+                LOG.warn("The node stays up to serve backups despite {}", cause.toString());
             }
         }
     }

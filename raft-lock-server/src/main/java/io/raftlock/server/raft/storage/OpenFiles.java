@@ -104,7 +104,7 @@ public final class OpenFiles {
                         .filter(file -> isGone(file) || (file.equals(vote) && isVoteReplaced()))
                         .findFirst();
         if (lostFile.isPresent()) {
-            return lostFile;
+            return Files.notExists(root) ? Optional.of(root) : lostFile;
         }
         List<String> missingNames =
                 log.liveFiles().stream()

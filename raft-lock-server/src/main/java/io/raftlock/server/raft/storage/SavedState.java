@@ -30,9 +30,9 @@ import java.util.stream.Stream;
  * The state that a node has on its disk: its last snapshot and the log after it.
  *
  * @param state the state after the last readable entry, committed or not
- * @param lastIndex the index of the last log entry, or of the snapshot if no entry follows it
- * @param lastTerm the term at {@code lastIndex} or, if an entry is missing, the last term that was
- *     read before the gap
+ * @param lastIndex the index of that entry, or of the snapshot if no readable entry follows it; 0
+ *     if nothing is readable
+ * @param lastTerm the term at {@code lastIndex}
  * @param lastWritten when the node last wrote to its disk
  * @param damage what could not be read, for the operator
  */
@@ -51,9 +51,6 @@ public record SavedState(
      */
     static SavedState read(Path root, Path scratch) throws IOException {
         SavedState snapshot = readSnapshot(root);
-        if (snapshot.damage().isPresent()) {
-            return snapshot;
-        }
         SavedState saved = readLog(root, scratch, snapshot);
         for (String subdirectory : DataDirectory.RAFT_SUBDIRECTORIES) {
             if (!Files.isDirectory(root.resolve(subdirectory))) {
@@ -86,7 +83,8 @@ public record SavedState(
         } catch (IOException | DamagedSnapshotException damage) {
             String message =
                     "the snapshot %s is damaged (%s)".formatted(snapshot, damage.getMessage());
-            return new SavedState(Snapshot.EMPTY, index, term, writeTime, Optional.of(message));
+            // The log may still reach back to the first entry.
+            return new SavedState(Snapshot.EMPTY, 0, 0, writeTime, Optional.of(message));
         }
     }
 
@@ -125,22 +123,26 @@ public record SavedState(
     private static SavedState replay(RocksLog log, SavedState snapshot) throws RocksDBException {
         LogEntryDecoder decoder = LogEntryV2CodecFactory.getInstance().decoder();
         LockStateMachine machine = new LockStateMachine(snapshot.state());
-        long last = Math.max(snapshot.lastIndex(), log.last());
+        long last = log.last();
+        long index = snapshot.lastIndex();
         long term = snapshot.lastTerm();
-        Optional<String> damage = Optional.empty();
-        for (long index = snapshot.lastIndex() + 1; index <= last && damage.isEmpty(); index++) {
-            byte[] bytes = log.find(index);
+        for (; index < last; index++) {
+            byte[] bytes = log.find(index + 1);
             LogEntry entry = bytes == null ? null : decoder.decode(bytes);
             if (entry == null) {
-                damage = Optional.of("entry %d of the log is missing".formatted(index));
-            } else {
-                term = entry.getId().getTerm();
-                if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
-                    machine.apply(index, EntryCodec.decode(entry.getData(), Formats.NEWEST));
-                }
+                break;
+            }
+            term = entry.getId().getTerm();
+            if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
+                machine.apply(index + 1, EntryCodec.decode(entry.getData(), Formats.NEWEST));
             }
         }
-        return new SavedState(machine.snapshot(), last, term, snapshot.lastWritten(), damage);
+        SavedState saved =
+                new SavedState(
+                        machine.snapshot(), index, term, snapshot.lastWritten(), snapshot.damage());
+        return index < last
+                ? saved.withDamage("entry %d of the log is missing".formatted(index + 1))
+                : saved;
     }
 
     /** Returns the snapshot's last included term, or 0 if its metadata is unreadable. */

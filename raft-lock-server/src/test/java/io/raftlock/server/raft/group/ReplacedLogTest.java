@@ -11,6 +11,7 @@ import io.raftlock.server.lock.Outcome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Nodes that start with an empty log after a snapshot that has replaced it. */
@@ -73,6 +74,8 @@ class ReplacedLogTest {
             LogStorage earlier = StoredFiles.openLog(group.data("n1").resolve("log"));
             earlier.reset(snapshot + 1);
             earlier.shutdown();
+            // That version kept no floor.
+            Files.delete(group.data("n1").resolve("meta/log-floor"));
             group.start("n1");
             assertThat(group.perform(TestGroup.acquire(session, 1, "after")))
                     .isInstanceOf(Outcome.Granted.class);
