@@ -90,7 +90,7 @@ metadata:
     app.kubernetes.io/instance: raft-lock
     app.kubernetes.io/version: "0.5.0"
   annotations:
-    checksum/pod: "044f0601095d4dc6abf78a6a5af09947588ccd07137d0bf6115c7e1787f5aca7"
+    checksum/pod: "931bfeba4dc7a650c920722c8ec8d1083a31b291ab665b2910ad76f5f194c57f"
 spec:
   serviceName: raft-lock
   replicas: 3

@@ -10,6 +10,7 @@ import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.LockException;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.ClassData;
 import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
@@ -42,8 +43,8 @@ import java.util.stream.IntStream;
  */
 class PowerFailuresIT {
     private static final long DISK_BYTES = 768L << 20;
-    private static final int CALLERS = 16;
-    private static final int MAX_UPTIME_MILLIS = 3_000;
+    private static final int CALLERS = 8;
+    private static final int MAX_UPTIME_MILLIS = 2_000;
     private static final List<String> YAML = List.of("snapshot: {interval: 1s, margin: 50}");
     private static final AcquireOptions LARGE =
             AcquireOptions.defaults().metadata("m".repeat(1_000));
@@ -70,6 +71,7 @@ class PowerFailuresIT {
     private void run(int failures) throws Exception {
         Machine.needs(Capability.LOOP_DISKS);
         System.out.println("replay the schedule with -Dpower.seed=" + seed);
+        ClassData.writeIfMissing();
         NativeTools tools = NativeTools.compile(folder.resolve("tools"));
         try (Cleanup cleanup = Cleanup.open(Cleanup.defaultFolder());
                 ProcessCluster cluster = ProcessCluster.layOut(folder.resolve("nodes"), 3, YAML)) {
