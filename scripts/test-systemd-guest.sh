@@ -57,7 +57,8 @@ has_health() {
 # Makes has_logged ignore the lines so far.
 mark_journal() {
     journalctl --sync
-    cursor=$(journalctl --lines 1 --output cat --show-cursor | sed -n 's/^-- cursor: //p')
+    # After a cursor of another unit, journalctl would skip this unit's first line.
+    cursor=$(journalctl --unit raft-lock --lines 1 --output cat --show-cursor | sed -n 's/^-- cursor: //p')
 }
 
 # Usage: has_logged PATTERN [TIMES]
