@@ -188,6 +188,7 @@
                 <include>META-INF/services/net.jqwik.*</include>
                 <include>io/raftlock/server/Effort*.class</include>
                 <include>io/raftlock/server/Stopwatch.class</include>
+                <include>io/raftlock/server/raft/group/StoredFiles*.class</include>
                 <include>io/raftlock/server/simulation/Scheduler.class</include>
                 <include>io/raftlock/server/simulation/VirtualNode*.class</include>
               </includes>
