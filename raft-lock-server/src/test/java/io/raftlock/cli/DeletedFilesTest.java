@@ -46,7 +46,17 @@ class DeletedFilesTest {
         List<Path> paths = find(cluster, node, pattern);
         assertThat(paths).isNotEmpty();
         for (Path path : paths) {
+            Await.until("it is deleted", Patience.LONG, () -> tryDelete(path));
+        }
+    }
+
+    /** The node may replace a file in a directory before it notices that others are gone. */
+    private static boolean tryDelete(Path path) {
+        try {
             Folders.delete(path);
+            return true;
+        } catch (IOException | UncheckedIOException changedMeanwhile) {
+            return false;
         }
     }
 
@@ -223,7 +233,7 @@ class DeletedFilesTest {
                 client.lock("busy").acquire().release();
             }
             Await.until("a snapshot", Patience.LONG, () -> hasSnapshot(snapshots));
-            Folders.delete(snapshots);
+            delete(cluster, 0, "snapshot");
             Await.until("another snapshot", Patience.LONG, () -> hasSnapshot(snapshots));
             restartAll(cluster);
             assertThat(cluster.client("other").lock("held").tryLock()).isFalse();
