@@ -120,9 +120,12 @@ public final class Engine {
 
     private static void registerStorageOptions() {
         // The manifest then lists every write-ahead file but the newest, so that RocksDB notices
-        // if one is missing or shortened. The Java API has no setter for this option.
+        // if one is missing or shortened. The Java API has no setter for these options.
         Properties tracking = new Properties();
         tracking.setProperty("track_and_verify_wals_in_manifest", "true");
+        // Otherwise an older file stays open until its flush, and each write lists it again, which
+        // is a second sync.
+        tracking.setProperty("background_close_inactive_wals", "true");
         DBOptions options =
                 DBOptions.getDBOptionsFromProps(tracking)
                         .setCreateIfMissing(true)

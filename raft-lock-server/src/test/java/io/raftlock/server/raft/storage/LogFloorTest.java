@@ -89,6 +89,24 @@ class LogFloorTest {
         assertThat(StoredFiles.checksums(copy)).isEqualTo(before);
     }
 
+    /** Each write to the manifest is a sync. */
+    @Test
+    void entriesDoNotWriteToTheManifestWhileAnOlderWalAwaitsItsFlush() throws IOException {
+        Path directory = root.resolve("log");
+        long index = 1;
+        while (WalCheck.filesOf(directory).size() < 2) {
+            assertThat(index).as("entries until the next write-ahead file").isLessThan(100);
+            assertThat(StoredFiles.append(log, index++, new byte[1 << 20])).isTrue();
+        }
+        Path manifest = directory.resolve(Files.readString(directory.resolve("CURRENT")).strip());
+        long before = Files.size(manifest);
+
+        append(index, index + 100);
+
+        assertThat(WalCheck.filesOf(directory)).hasSize(2);
+        assertThat(Files.size(manifest)).isEqualTo(before);
+    }
+
     /** After each step, the disk may have any earlier floor, or a part of the latest one. */
     @Test
     void noFloorThatAPowerFailureCanLeaveMakesAGoodLogLookDamaged() throws IOException {
