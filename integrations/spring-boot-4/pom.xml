@@ -56,6 +56,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.reactivex.rxjava2</groupId>
+      <artifactId>rxjava</artifactId>
+      <version>2.2.21</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.aspectj</groupId>
       <artifactId>aspectjweaver</artifactId>
       <scope>test</scope>
@@ -155,6 +161,7 @@
             <d>jakarta.annotation:jakarta.annotation-api</d>
             <d>jakarta.persistence:jakarta.persistence-api</d>
             <d>org.mockito:mockito-core</d>
+            <d>org.reactivestreams:reactive-streams</d>
             <d>org.springframework*:*</d>
           </ignoredUsedUndeclaredDependencies>
         </configuration>
@@ -185,6 +192,38 @@
                 <include>**/LockedTest.java</include>
               </includes>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Virtual threads need Java 21, which may be newer than the JDK of the build. -->
+      <id>virtual-threads</id>
+      <activation>
+        <property>
+          <name>env.RAFT_LOCK_TEST_NEW_JDK</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>virtual-threads</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <jvm>${env.RAFT_LOCK_TEST_NEW_JDK}/bin/java</jvm>
+                  <reportsDirectory>${project.build.directory}/virtual-threads-reports</reportsDirectory>
+                  <reportNameSuffix>virtual-threads</reportNameSuffix>
+                  <includes combine.self="override">
+                    <include>**/ShutdownMatrixTest.java</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

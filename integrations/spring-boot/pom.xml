@@ -124,6 +124,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.reactivex.rxjava2</groupId>
+      <artifactId>rxjava</artifactId>
+      <version>2.2.21</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.aspectj</groupId>
       <artifactId>aspectjweaver</artifactId>
       <scope>test</scope>
@@ -207,6 +213,7 @@
           <ignoredUsedUndeclaredDependencies combine.children="append">
             <d>jakarta.annotation:jakarta.annotation-api</d>
             <d>org.mockito:mockito-core</d>
+            <d>org.reactivestreams:reactive-streams</d>
             <d>org.slf4j:slf4j-api</d>
             <d>org.springframework*:*</d>
           </ignoredUsedUndeclaredDependencies>
@@ -244,7 +251,7 @@
                     <include>**/BootVersionTest.java</include>
                     <include>**/LockedTest.java</include>
                     <include>**/LockedTransactionTest.java</include>
-                    <include>**/ShutdownTest.java</include>
+                    <include>**/Shutdown*Test.java</include>
                   </includes>
                   <systemPropertyVariables>
                     <expected.boot.version>${spring-boot-oldest.version}</expected.boot.version>
@@ -383,6 +390,39 @@
               <execution>
                 <id>spring-boot-2.6</id>
                 <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Virtual threads need Java 21, which may be newer than the JDK of the build. -->
+      <id>virtual-threads</id>
+      <activation>
+        <property>
+          <name>env.RAFT_LOCK_TEST_NEW_JDK</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>virtual-threads</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <jvm>${env.RAFT_LOCK_TEST_NEW_JDK}/bin/java</jvm>
+                  <reportsDirectory>${project.build.directory}/virtual-threads-reports</reportsDirectory>
+                  <reportNameSuffix>virtual-threads</reportNameSuffix>
+                  <includes combine.self="override">
+                    <include>**/ShutdownMatrixTest.java</include>
+                    <include>**/TransactionMatrixTest.java</include>
+                  </includes>
+                </configuration>
               </execution>
             </executions>
           </plugin>

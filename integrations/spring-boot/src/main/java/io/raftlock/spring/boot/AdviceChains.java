@@ -20,12 +20,14 @@ final class AdviceChains implements BeanPostProcessor {
             "org.springframework.resilience.annotation.RetryAnnotationBeanPostProcessor";
 
     private final boolean movesRetries;
+    private final RunningCalls runningCalls;
 
     /**
      * @param movesRetries whether Spring Retry is put outside of the lock. No order number can do
      *     that: there is none between the defaults of retries and of transactions
      */
-    AdviceChains(boolean movesRetries) {
+    AdviceChains(boolean movesRetries, RunningCalls runningCalls) {
+        this.runningCalls = runningCalls;
         this.movesRetries = movesRetries;
     }
 
@@ -36,6 +38,10 @@ final class AdviceChains implements BeanPostProcessor {
                 if (advisor instanceof PointcutAdvisor locked
                         && locked.getAdvice() instanceof LockedInterceptor interceptor) {
                     complete(proxy, locked, interceptor);
+                    proxy.addAdvisor(
+                            proxy.indexOf(locked),
+                            new DefaultPointcutAdvisor(
+                                    locked.getPointcut(), runningCalls.register(name)));
                 }
             }
         }

@@ -1,145 +1,129 @@
 package io.raftlock.spring.boot;
 
-import io.raftlock.client.RaftLockClient;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
 
-import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 
 /**
- * Closes a context's clients after their users have been destroyed, and before any other bean is,
- * since the remaining holders may need it. Runs on the thread that closes the context.
+ * Keeps Spring from stopping a lifecycle bean under a running {@link Locked} method, and prepares
+ * the {@link Destruction} that follows. Runs on the thread that closes the context.
  */
-final class ClientShutdown implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+final class ClientShutdown
+        implements SmartLifecycle, ApplicationListener<ContextClosedEvent>, Ordered {
     /**
      * Web servers, listeners, schedulers and executors have higher phases, and stop first.
      * Connection factories have phase 0 or less.
      */
     private static final int PHASE = 1;
 
-    private static final String CLOSE_STEP = "raftLockCloseClients";
-    private static final String DEADLINE_STEP = "raftLockStartShutdownDeadline";
-    private static final String PHASE_TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
-
-    /** How much longer than asked for the client may take to close. */
-    private static final Duration CLOSING = Duration.ofSeconds(2);
-
-    private static final Logger LOG = LoggerFactory.getLogger(ClientShutdown.class);
+    private static final String FIRST_STEP = "raftLockDestruction";
 
     private final ConfigurableApplicationContext context;
     private final RunningCalls runningCalls;
-    private final CountDownLatch usersDestroyed = new CountDownLatch(1);
+    private final ShutdownTimeout timeout;
     private volatile boolean isRunning;
+
+    /** A context that is only stopped may be started again. */
     private volatile boolean isContextClosing;
 
     ClientShutdown(ConfigurableApplicationContext context, RunningCalls runningCalls) {
         this.context = context;
         this.runningCalls = runningCalls;
+        timeout = new ShutdownTimeout(context.getEnvironment());
+    }
+
+    /** The shutdown would not wait for an asynchronous listener. */
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    /** A listener that throws keeps the later ones from running. */
+    @Override
+    public int getOrder() {
+        return Ordered.HIGHEST_PRECEDENCE;
     }
 
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         // Events of child contexts arrive here too.
         if (event.getApplicationContext() == context
-                && context.getBeanFactory() instanceof DefaultSingletonBeanRegistry registry) {
+                && !isContextClosing
+                && context.getBeanFactory() instanceof DefaultListableBeanFactory beanFactory) {
             isContextClosing = true;
-            // Spring destroys the last registration first, and before it the beans that depend on
-            // it.
-            roles().users().forEach(user -> registry.registerDependentBean(CLOSE_STEP, user));
-            List<RaftLockClient> clients = roles().clients();
-            registry.registerDisposableBean(CLOSE_STEP, () -> close(clients));
-            registry.registerDisposableBean(
-                    DEADLINE_STEP, () -> clients.forEach(this::startDeadline));
+            delayLifecycleBeans(beanFactory);
         }
     }
 
-    private ShutdownRoles roles() {
-        return new ShutdownRoles(context.getBeanFactory());
+    /**
+     * Waits only for the methods whose bean uses a lifecycle bean. Any other method may be running
+     * until that lifecycle bean tells it to stop.
+     */
+    private void delayLifecycleBeans(DefaultListableBeanFactory beanFactory) {
+        BeanGraph graph = new BeanGraph(beanFactory);
+        for (String name : graph.namesOf(Lifecycle.class::isAssignableFrom)) {
+            Set<String> users = new HashSet<>(graph.withDependents(List.of(name)));
+            users.retainAll(runningCalls.lockedBeans());
+            users.remove(name);
+            if (!users.isEmpty()) {
+                // Spring stops a bean's dependents first, whatever their phase.
+                String step = "raftLockBeforeStop." + name;
+                beanFactory.registerSingleton(
+                        step, new StopStep(() -> runningCalls.await(users::contains, timeout)));
+                beanFactory.registerDependentBean(name, step);
+            }
+        }
+    }
+
+    private record StopStep(Runnable action) implements Lifecycle {
+        @Override
+        public void start() {}
+
+        @Override
+        public void stop() {
+            action.run();
+        }
+
+        @Override
+        public boolean isRunning() {
+            return true;
+        }
     }
 
     @Override
     public void start() {
         isRunning = true;
+        if (context.getBeanFactory() instanceof DefaultListableBeanFactory beanFactory) {
+            // After a restart, the next stop must register it anew to be the last.
+            beanFactory.destroySingleton(FIRST_STEP);
+        }
     }
 
-    /** This is the last chance for locked methods to use the resources that stop next. */
+    /** Waits for all methods, because they may also use beans that were not injected. */
     @Override
     public void stop() {
         isRunning = false;
-        if (isContextClosing && roles().hasLifecycleResource()) {
-            runningCalls.await(phaseTimeout());
+        if (isContextClosing) {
+            runningCalls.await(RunningCalls.ALL_BEANS, timeout);
+        }
+        if (context.getBeanFactory() instanceof DefaultListableBeanFactory beanFactory) {
+            // Spring destroys the last registration first.
+            beanFactory.registerDisposableBean(FIRST_STEP, () -> beginDestruction(beanFactory));
         }
     }
 
-    /**
-     * Keeps the shutdown from hanging if a destroy method joins a thread that waits for a lock.
-     * Holders keep their locks beyond this deadline.
-     */
-    private void startDeadline(RaftLockClient client) {
-        Duration limit =
-                phaseTimeout()
-                        .plus(awaitTerminationPeriod("execution"))
-                        .plus(awaitTerminationPeriod("scheduling"));
-        Thread thread = new Thread(() -> refuseAcquiresAfter(limit, client), "raft-lock-shutdown");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private void refuseAcquiresAfter(Duration limit, RaftLockClient client) {
-        try {
-            if (!usersDestroyed.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn(
-                        "the client's users have not shut down within {} ms, so waiting and new"
-                                + " acquires now fail; if they need longer, raise {}",
-                        limit.toMillis(),
-                        PHASE_TIMEOUT);
-                client.close(Duration.ofDays(1));
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+    private void beginDestruction(DefaultListableBeanFactory beanFactory) {
+        if (!isRunning) {
+            new Destruction(beanFactory, runningCalls, timeout).begin();
         }
-    }
-
-    private void close(List<RaftLockClient> clients) {
-        usersDestroyed.countDown();
-        long longestMillis = Math.max(0, phaseTimeout().minus(CLOSING).toMillis());
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(longestMillis);
-        for (RaftLockClient client : clients) {
-            client.close(Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())));
-        }
-        if (!clients.isEmpty() && System.nanoTime() - deadlineNanos >= 0) {
-            LOG.warn(
-                    "some locks were still held after {} ms, when the client closed; raise {}, or, if"
-                            + " a bean releases one when it is destroyed, inject the client into that bean",
-                    longestMillis,
-                    PHASE_TIMEOUT);
-        }
-    }
-
-    private Duration phaseTimeout() {
-        return duration(PHASE_TIMEOUT, Duration.ofSeconds(30));
-    }
-
-    private Duration awaitTerminationPeriod(String executor) {
-        return duration(
-                "spring.task.%s.shutdown.await-termination-period".formatted(executor),
-                Duration.ZERO);
-    }
-
-    private Duration duration(String property, Duration defaultValue) {
-        return Binder.get(context.getEnvironment())
-                .bind(property, Duration.class)
-                .orElse(defaultValue);
     }
 
     @Override

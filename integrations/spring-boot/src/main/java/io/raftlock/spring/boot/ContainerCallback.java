@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.SmartLifecycle;
@@ -11,6 +12,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 import java.lang.reflect.Method;
 import java.util.List;
@@ -74,12 +76,25 @@ enum ContainerCallback {
                         == SmartLifecycle.class) {
             return Optional.of(STOP);
         }
-        if (hasLifecycleAnnotation(method, "PreDestroy")
-                || implementsMethodOf(DisposableBean.class, method, beanClass)
-                || isNamed(method, destroyMethods(beanClass, definition))) {
-            return Optional.of(DESTRUCTION);
-        }
-        return Optional.empty();
+        return isDestroyMethod(method, beanClass, definition)
+                ? Optional.of(DESTRUCTION)
+                : Optional.empty();
+    }
+
+    /** Returns the methods that Spring calls when it destroys a singleton. */
+    static Stream<Method> destroyMethodsOf(Class<?> beanClass, BeanDefinition definition) {
+        return definition instanceof AbstractBeanDefinition full
+                ? Stream.of(ReflectionUtils.getAllDeclaredMethods(beanClass))
+                        .filter(method -> isDestroyMethod(method, beanClass, full))
+                : Stream.empty();
+    }
+
+    private static boolean isDestroyMethod(
+            Method method, Class<?> beanClass, AbstractBeanDefinition definition) {
+        return method.getParameterCount() == 0
+                && (hasLifecycleAnnotation(method, "PreDestroy")
+                        || implementsMethodOf(DisposableBean.class, method, beanClass)
+                        || isNamed(method, destroyMethods(beanClass, definition)));
     }
 
     private static boolean isInjection(Method method, Class<?> beanClass) {

@@ -31,8 +31,7 @@ class DisabledConfiguration {
                                             ClassUtils.getQualifiedMethodName(call.getMethod())));
                 };
         DefaultPointcutAdvisor advisor =
-                new DefaultPointcutAdvisor(
-                        new LockedMethods(beanFactory, LockedProperties.of(environment)), refusal);
+                new DefaultPointcutAdvisor(new LockedMethods(beanFactory, environment), refusal);
         // Before a transaction or a retry begins, but after what Spring's own advice relies on.
         advisor.setOrder(Ordered.HIGHEST_PRECEDENCE + 2);
         return advisor;

@@ -25,6 +25,7 @@ final class Hold {
     private final boolean isGrant;
     private final AtomicInteger users = new AtomicInteger(1);
     private final List<NestedAsyncCalls.Result<?>> queuedBehind = new ArrayList<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable FencingToken token;
     private boolean hasCommitted;
     private CompletableFuture<?> work = CompletableFuture.completedFuture(null);
@@ -145,8 +146,17 @@ final class Hold {
 
     void release() {
         if (users.decrementAndGet() == 0) {
-            lock.release();
+            try {
+                lock.release();
+            } finally {
+                ended.complete(null);
+            }
         }
+    }
+
+    /** Runs the action once the last user has released the lock, or has begun to. */
+    void onEnd(Runnable action) {
+        ended.thenRun(action);
     }
 
     /** The result fails if the lock was lost, also if it still has other users. */
@@ -159,6 +169,13 @@ final class Hold {
         } catch (RuntimeException lost) {
             checked.completeExceptionally(lost);
         }
-        return users.decrementAndGet() == 0 ? lock.releaseAsync() : checked;
+        if (users.decrementAndGet() > 0) {
+            return checked;
+        }
+        try {
+            return lock.releaseAsync();
+        } finally {
+            ended.complete(null);
+        }
     }
 }

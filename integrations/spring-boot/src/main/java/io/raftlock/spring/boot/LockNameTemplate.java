@@ -26,32 +26,26 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The name of a lock, with SpEL expressions on the arguments of a method. */
 final class LockNameTemplate {
     private static final SpelExpressionParser PARSER = new SpelExpressionParser();
     private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
 
-    /** Matches <code>#id</code>, <code>{id}</code> and <code>{order.id}</code>. */
-    private static final Pattern FOREIGN_REFERENCE =
-            Pattern.compile(
-                    "#(\\p{javaJavaIdentifierPart}+)"
-                            + "|\\{\\s*(\\p{javaJavaIdentifierPart}+)(?:\\.[^{}#]*)?\\s*}");
-
     private final Method method;
     private final List<Expression> parts;
     private final BeanResolver beans;
     private final NameConverter converter;
+    private final IdentityHashes identityHashes;
 
-    private LockNameTemplate(Method method, List<Expression> parts, BeanResolver beans) {
+    private LockNameTemplate(
+            Method method, List<Expression> parts, BeanResolver beans, StartupErrors errors) {
         this.method = method;
         this.parts = parts;
         this.beans = beans;
         this.converter = new NameConverter(method);
+        this.identityHashes = new IdentityHashes(method, errors);
     }
 
     /**
@@ -60,7 +54,10 @@ final class LockNameTemplate {
      * @throws InvalidLockedException if it is empty, or has an expression that cannot work
      */
     static LockNameTemplate parse(
-            Method method, String template, ConfigurableBeanFactory beanFactory) {
+            Method method,
+            String template,
+            ConfigurableBeanFactory beanFactory,
+            StartupErrors errors) {
         String text = beanFactory.resolveEmbeddedValue(template);
         if (!StringUtils.hasText(text)) {
             throw new InvalidLockedException(
@@ -68,8 +65,11 @@ final class LockNameTemplate {
         }
         LockNameTemplate parsed =
                 new LockNameTemplate(
-                        method, partsOf(method, text), new BeanFactoryResolver(beanFactory));
-        parsed.check();
+                        method,
+                        partsOf(method, text),
+                        new BeanFactoryResolver(beanFactory),
+                        errors);
+        parsed.check(template, errors);
         return parsed;
     }
 
@@ -87,8 +87,9 @@ final class LockNameTemplate {
         }
     }
 
-    private void check() {
+    private void check(String template, StartupErrors errors) {
         Map<String, Class<?>> parameters = parameters();
+        LiteralText literal = new LiteralText(method, parameters.keySet(), errors);
         Set<String> known = new HashSet<>(List.of("#root", "#this"));
         parameters.keySet().forEach(name -> known.add("#" + name));
         for (Expression part : parts) {
@@ -96,9 +97,19 @@ final class LockNameTemplate {
                 checkNames(expression.getAST(), true, known);
                 checkTypes(expression.getAST(), parameters);
             } else {
-                checkLiteral(part.getExpressionString(), parameters.keySet());
+                literal.requireNoParameter(part.getExpressionString());
             }
         }
+        boolean allowsBraces =
+                NAMES.getParameterNames(method) != null
+                        && parts.stream().anyMatch(SpelExpression.class::isInstance);
+        parts.stream()
+                .filter(part -> !(part instanceof SpelExpression))
+                .forEach(
+                        part ->
+                                literal.reportExpressions(
+                                        part.getExpressionString(), allowsBraces));
+        literal.reportPlaceholders(template);
     }
 
     /** Returns what is probably a mistake, but is accepted because applications rely on it. */
@@ -128,21 +139,6 @@ final class LockNameTemplate {
             }
         }
         return parameters;
-    }
-
-    /** A parameter in the syntax of another library would be taken as plain text. */
-    private void checkLiteral(String text, Set<String> parameters) {
-        Matcher reference = FOREIGN_REFERENCE.matcher(text);
-        while (reference.find()) {
-            String word = Objects.requireNonNullElse(reference.group(1), reference.group(2));
-            if (parameters.contains(word)) {
-                throw new InvalidLockedException(
-                        method,
-                        "has %s in its name, which is plain text and not the parameter %s"
-                                .formatted(reference.group(), word),
-                        "Write #{#%s} for the parameter.".formatted(word));
-            }
-        }
     }
 
     /** Checks parameters that become text as they are. Other values are known only in a call. */
@@ -217,6 +213,7 @@ final class LockNameTemplate {
             name.append(value);
         }
         converter.checkName(name.toString(), arguments);
+        identityHashes.check(name.toString(), target, arguments);
         return name.toString();
     }
 }

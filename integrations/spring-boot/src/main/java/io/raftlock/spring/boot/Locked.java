@@ -37,7 +37,10 @@ import java.lang.annotation.Target;
  * in this case, so the method must not call other methods with the same lock. A returned {@code
  * Stream} is read to its end before the lock is released. Other types whose work continues after
  * the method has returned, such as {@code Callable}, {@code DeferredResult} and reactive types, are
- * rejected at startup.
+ * rejected or reported at startup.
+ *
+ * <p>When the application shuts down, a running method keeps its lock, its bean and the beans that
+ * this uses. Once the bean is destroyed, a call throws {@link IllegalStateException}.
  *
  * <p>Locking applies to calls through Spring's proxy. Calls from within the same object acquire no
  * lock, as with {@code @Transactional}.

@@ -1,9 +1,11 @@
 package io.raftlock.spring.boot;
 
+import org.springframework.aop.aspectj.autoproxy.AspectJAwareAdvisorAutoProxyCreator;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
@@ -77,9 +79,40 @@ final class LockedBeanCheck
                         beanFactory.getMergedBeanDefinition(name).getResolvableType().resolve();
                 if (type != null) {
                     checkCallbacks(name, type);
+                    if (!canCreateProxies()) {
+                        reportMissingProxy(name, lockedMethodsOf(type));
+                    }
                 }
             }
         }
+    }
+
+    /** Without the auto-configuration, a context may still apply the advice of its parent. */
+    private boolean canCreateProxies() {
+        return beanFactory.containsLocalBean(BEAN_NAME)
+                || (beanFactory.containsBean(BEAN_NAME)
+                        && beanFactory.getBeanNamesForType(
+                                                AspectJAwareAdvisorAutoProxyCreator.class,
+                                                /* includeNonSingletons= */ false,
+                                                /* allowEagerInit= */ false)
+                                        .length
+                                > 0);
+    }
+
+    /**
+     * Checks a context without the auto-configuration, once it has started. A bean whose class its
+     * definition does not reveal is checked when it is created.
+     */
+    void checkUnconfiguredContext() {
+        afterSingletonsInstantiated();
+        beanFactory.addBeanPostProcessor(
+                new BeanPostProcessor() {
+                    @Override
+                    public Object postProcessAfterInitialization(Object bean, String name) {
+                        checkProxy(name, bean);
+                        return bean;
+                    }
+                });
     }
 
     private void checkCallbacks(String name, Class<?> beanClass) {
@@ -110,6 +143,10 @@ final class LockedBeanCheck
                 || isMock(bean)) {
             return;
         }
+        reportMissingProxy(name, methods);
+    }
+
+    private void reportMissingProxy(String name, List<Method> methods) {
         MissingProxy cause = whyNoProxy(name);
         methods.forEach(method -> errors.runsUnlocked(method, cause.reason, cause.remedy));
     }

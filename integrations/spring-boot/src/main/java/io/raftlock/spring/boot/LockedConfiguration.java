@@ -26,7 +26,7 @@ class LockedConfiguration {
     /** Outside of {@code @Transactional} and {@code @Cacheable}, which have the lowest. */
     private static final int DEFAULT_ORDER = Ordered.LOWEST_PRECEDENCE - 1000;
 
-    @Bean
+    @Bean(RunningCalls.BEAN_NAME)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static RunningCalls raftLockRunningCalls() {
         return new RunningCalls();
@@ -40,7 +40,7 @@ class LockedConfiguration {
             Environment environment,
             RunningCalls runningCalls) {
         LockedProperties properties = LockedProperties.of(environment);
-        LockedMethods methods = new LockedMethods(beanFactory, properties);
+        LockedMethods methods = new LockedMethods(beanFactory, environment);
         DefaultPointcutAdvisor advisor =
                 new DefaultPointcutAdvisor(
                         methods,
@@ -55,8 +55,9 @@ class LockedConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static BeanPostProcessor raftLockAdviceChains(Environment environment) {
-        return new AdviceChains(LockedProperties.of(environment).order() == null);
+    static BeanPostProcessor raftLockAdviceChains(
+            Environment environment, RunningCalls runningCalls) {
+        return new AdviceChains(LockedProperties.of(environment).order() == null, runningCalls);
     }
 
     /** What needs spring-tx. */

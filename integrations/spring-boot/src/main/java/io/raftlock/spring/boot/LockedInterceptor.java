@@ -75,6 +75,7 @@ final class LockedInterceptor implements MethodInterceptor {
         if (isLeftToInnerProxy(method, invocation)) {
             return invocation.proceed();
         }
+        runningCalls.requireOpen(invocation);
         LockRequest request = requestOf(invocation);
         if (finishedTransactions != null) {
             finishedTransactions.check(invocation);
@@ -95,7 +96,7 @@ final class LockedInterceptor implements MethodInterceptor {
                         ? CompletableFuture.completedFuture(null)
                         : null;
             }
-            try (Scope running = runningCalls.enter()) {
+            try {
                 return switch (method.result()) {
                     case VALUE -> run(hold, invocation, invocation::proceed);
                     case STREAM ->
@@ -127,8 +128,8 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     @SuppressWarnings("try") // the resource is there to be closed
-    private static @Nullable Object run(
-            Hold hold, MethodInvocation invocation, LockedToken.Body body) throws Throwable {
+    private @Nullable Object run(Hold hold, MethodInvocation invocation, LockedToken.Body body)
+            throws Throwable {
         Object result;
         try {
             result = call(hold, invocation, body);
@@ -145,9 +146,11 @@ final class LockedInterceptor implements MethodInterceptor {
         return result;
     }
 
-    private static @Nullable Object call(
-            Hold hold, MethodInvocation invocation, LockedToken.Body body) throws Throwable {
+    private @Nullable Object call(Hold hold, MethodInvocation invocation, LockedToken.Body body)
+            throws Throwable {
         NestedAsyncCalls.requireNotRefused(invocation);
+        // The call also counts as running while its future or its caller's transaction does.
+        hold.onEnd(runningCalls.enter(invocation));
         if (HAS_TRANSACTIONS) {
             ReleaseAfterTransaction.registerIfJoined(hold, invocation);
         }
@@ -155,7 +158,7 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     @SuppressWarnings("try") // the resource is there to be closed
-    private static Object runAsync(Hold hold, MethodInvocation invocation) throws Throwable {
+    private Object runAsync(Hold hold, MethodInvocation invocation) throws Throwable {
         CompletableFuture<Void> work = new CompletableFuture<>();
         hold.continuesWith(work);
         try {

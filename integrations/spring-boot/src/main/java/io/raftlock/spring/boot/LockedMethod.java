@@ -40,8 +40,10 @@ record LockedMethod(
             Class<?> result,
             Locked locked,
             ConfigurableBeanFactory beanFactory,
-            LockedProperties properties) {
+            LockedProperties properties,
+            StartupErrors errors) {
         ResultKind resultKind = ResultKind.of(method, result);
+        ResultKind.reportDeferred(method, result, errors);
         if (locked.skipIfTaken() && !resultKind.canBeEmpty() && result != void.class) {
             throw new InvalidLockedException(
                     method,
@@ -53,7 +55,7 @@ record LockedMethod(
         if (maxWait == null) {
             maxWait = locked.skipIfTaken() ? Duration.ZERO : properties.maxWait();
         }
-        List<LockNameTemplate> names = names(method, locked, beanFactory);
+        List<LockNameTemplate> names = names(method, locked, beanFactory, errors);
         boolean hasMinHold = duration(method, "minHold", locked.minHold(), beanFactory) != null;
         String permits = beanFactory.resolveEmbeddedValue(locked.permits());
         return new LockedMethod(
@@ -75,16 +77,19 @@ record LockedMethod(
     }
 
     private static List<LockNameTemplate> names(
-            Method method, Locked locked, ConfigurableBeanFactory beanFactory) {
+            Method method,
+            Locked locked,
+            ConfigurableBeanFactory beanFactory,
+            StartupErrors errors) {
         if (locked.names().length == 0) {
-            return List.of(LockNameTemplate.parse(method, locked.name(), beanFactory));
+            return List.of(LockNameTemplate.parse(method, locked.name(), beanFactory, errors));
         }
         if (!locked.name().isEmpty()) {
             throw new InvalidLockedException(
                     method, "has both name and names", "List all locks in names.");
         }
         return Stream.of(locked.names())
-                .map(name -> LockNameTemplate.parse(method, name, beanFactory))
+                .map(name -> LockNameTemplate.parse(method, name, beanFactory, errors))
                 .toList();
     }
 

@@ -12,6 +12,7 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -34,9 +35,11 @@ final class LockedMethods extends StaticMethodMatcherPointcut {
     private final Map<MethodClassKey, LockedMethod> parsed = new ConcurrentHashMap<>();
     private final ConfigurableBeanFactory beanFactory;
     private final LockedProperties properties;
+    private final StartupErrors errors;
 
-    LockedMethods(ConfigurableBeanFactory beanFactory, LockedProperties properties) {
-        this.properties = properties;
+    LockedMethods(ConfigurableBeanFactory beanFactory, Environment environment) {
+        this.properties = LockedProperties.of(environment);
+        this.errors = new StartupErrors(environment);
         this.beanFactory = beanFactory;
         setClassFilter(this::hasLockedMethods);
     }
@@ -88,7 +91,8 @@ final class LockedMethods extends StaticMethodMatcherPointcut {
                         GenericTypeResolver.resolveReturnType(specific, targetClass),
                         locked.synthesize(),
                         beanFactory,
-                        properties);
+                        properties,
+                        errors);
         parsed.put(key, found);
         found.lockNames().stream()
                 .flatMap(name -> name.warnings().stream())

@@ -32,6 +32,32 @@ enum ResultKind {
                     "org.springframework.web.context.request.async.WebAsyncTask",
                     "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
+    /** Spring's registry knows these only if their bridge to Reactor is present, or not at all. */
+    private static final Set<String> REACTIVE =
+            Set.of(
+                    "io.reactivex.CompletableSource",
+                    "io.reactivex.MaybeSource",
+                    "io.reactivex.ObservableSource",
+                    "io.reactivex.SingleSource",
+                    "io.reactivex.parallel.ParallelFlowable",
+                    "io.reactivex.rxjava3.core.CompletableSource",
+                    "io.reactivex.rxjava3.core.MaybeSource",
+                    "io.reactivex.rxjava3.core.ObservableSource",
+                    "io.reactivex.rxjava3.core.SingleSource",
+                    "io.reactivex.rxjava3.parallel.ParallelFlowable",
+                    "io.smallrye.mutiny.Multi",
+                    "io.smallrye.mutiny.Uni",
+                    "io.vertx.core.Future",
+                    "kotlin.sequences.Sequence",
+                    "kotlinx.coroutines.Job",
+                    "kotlinx.coroutines.channels.ReceiveChannel",
+                    "kotlinx.coroutines.flow.Flow",
+                    "org.reactivestreams.Publisher",
+                    "rx.Completable",
+                    "rx.Observable",
+                    "rx.Single",
+                    "scala.concurrent.Future");
+
     private static final Set<String> HTTP_ENTITY = Set.of("org.springframework.http.HttpEntity");
 
     /**
@@ -47,19 +73,37 @@ enum ResultKind {
         if (Streams.TYPES.contains(type)) {
             return STREAM;
         }
-        Class<?> body =
-                isAnyOf(HTTP_ENTITY, type)
-                        ? ResolvableType.forMethodReturnType(method).getGeneric(0).toClass()
-                        : type;
-        if (isDeferred(body) || KotlinDetector.isSuspendingFunction(method)) {
-            throw new InvalidLockedException(
-                    method,
-                    "would release the lock too early, because the work continues after the method has returned",
-                    "Move @Locked to a method of another bean that does the work, return a"
-                            + " CompletableFuture, or acquire the lock with"
-                            + " DistributedLock.runAsync.");
+        if (isDeferred(bodyOf(method, type)) || KotlinDetector.isSuspendingFunction(method)) {
+            throw releasesTooEarly(method);
         }
         return VALUE;
+    }
+
+    /** Reports the types with deferred work that {@link #of} accepts. */
+    static void reportDeferred(Method method, Class<?> type, StartupErrors errors) {
+        Class<?> body =
+                CompletionStage.class.isAssignableFrom(type)
+                        ? firstTypeArgument(method)
+                        : bodyOf(method, type);
+        if (isAnyOf(REACTIVE, body)) {
+            errors.invalid(releasesTooEarly(method));
+        }
+    }
+
+    private static Class<?> bodyOf(Method method, Class<?> type) {
+        return isAnyOf(HTTP_ENTITY, type) ? firstTypeArgument(method) : type;
+    }
+
+    private static Class<?> firstTypeArgument(Method method) {
+        return ResolvableType.forMethodReturnType(method).getGeneric(0).toClass();
+    }
+
+    private static InvalidLockedException releasesTooEarly(Method method) {
+        return new InvalidLockedException(
+                method,
+                "would release the lock too early, because the work continues after the method has returned",
+                "Move @Locked to a method of another bean that does the work, return a"
+                        + " CompletableFuture, or acquire the lock with DistributedLock.runAsync.");
     }
 
     private static boolean isDeferred(Class<?> type) {

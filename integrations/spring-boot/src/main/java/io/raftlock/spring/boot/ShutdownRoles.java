@@ -2,125 +2,70 @@ package io.raftlock.spring.boot;
 
 import io.raftlock.client.RaftLockClient;
 
-import org.springframework.beans.factory.FactoryBean;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.context.Lifecycle;
-import org.springframework.scheduling.TaskScheduler;
 import org.springframework.util.ClassUtils;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Sorts a context's singletons into the clients, the users that must end before them, and the
- * resources that must stay open for lock holders.
+ * What a context's singletons have to do with its clients, by name.
+ *
+ * @param users the beans that may need a client while they are destroyed
+ * @param outliving the clients, and the beans that must stay until those have closed
  */
-final class ShutdownRoles {
+record ShutdownRoles(List<String> clients, Set<String> users, Set<String> outliving) {
     /** Matches the interfaces of JDBC, JPA, Redis, JMS, AMQP, R2DBC and Kafka. */
     private static final Pattern RESOURCE =
             Pattern.compile("DataSource|EntityManagerFactory|.*ConnectionFactory|ProducerFactory");
 
-    private final ConfigurableListableBeanFactory beanFactory;
+    /** Has the client injected, but takes no lock. */
+    private static final String HEALTH_INDICATOR = "raftLockHealthIndicator";
 
-    /** In the order of their creation. */
-    private final Map<String, Object> singletons = new LinkedHashMap<>();
+    private static final Set<String> NOT_WAITING = Set.of("shutdown", "shutdownNow");
 
-    ShutdownRoles(ConfigurableListableBeanFactory beanFactory) {
-        this.beanFactory = beanFactory;
-        for (String name : beanFactory.getSingletonNames()) {
-            Object bean = beanFactory.getSingleton(name);
-            if (bean != null) {
-                singletons.put(name, bean);
-            }
+    static ShutdownRoles of(BeanGraph graph, Set<String> lockedBeans) {
+        List<String> clients = graph.namesOf(RaftLockClient.class::equals);
+        List<String> injected =
+                clients.stream()
+                        .flatMap(graph::dependentsOf)
+                        .filter(name -> !HEALTH_INDICATOR.equals(name))
+                        .toList();
+
+        List<String> needed = new ArrayList<>(clients);
+        needed.addAll(graph.namesOf(RaftLockClientBuilderCustomizer.class::isAssignableFrom));
+        // Only the closing client waits for the locks that a bean takes without @Locked.
+        if (!injected.isEmpty()) {
+            needed.addAll(graph.namesOf(ShutdownRoles::isResource));
         }
+        Set<String> outliving = graph.withDependencies(needed);
+
+        Set<String> users = new HashSet<>(graph.withDependents(injected));
+        users.addAll(graph.withDependents(lockedBeans));
+        users.removeIf(name -> graph.destroyMethodsOf(name).isEmpty());
+        graph.namesOf(ShutdownRoles::isOtherExecutor).stream()
+                .filter(name -> !NOT_WAITING.containsAll(graph.destroyMethodsOf(name)))
+                .forEach(users::add);
+        users.removeAll(outliving);
+        return new ShutdownRoles(clients, users, outliving);
     }
 
-    List<RaftLockClient> clients() {
-        return clientNames().stream()
-                .map(name -> beanFactory.getBean(name, RaftLockClient.class))
-                .toList();
+    /** Its destroy method may wait for jobs, and there is no telling whether it has any. */
+    private static boolean isOtherExecutor(Class<?> type) {
+        return Executor.class.isAssignableFrom(type) && !AwaitedExecutor.supports(type);
     }
 
-    private List<String> clientNames() {
-        return singletons.keySet().stream()
-                .filter(name -> typeOf(name) == RaftLockClient.class)
-                .toList();
-    }
-
-    /**
-     * Returns the beans that have a client or locked methods, or run other beans' work, in the
-     * order in which Spring would destroy them. Spring first destroys whatever depends on a bean,
-     * so this leaves out those that a resource depends on.
-     */
-    List<String> users() {
-        Set<String> injected = new HashSet<>();
-        clientNames()
-                .forEach(name -> Collections.addAll(injected, beanFactory.getDependentBeans(name)));
-        List<String> users = new ArrayList<>();
-        singletons.forEach(
-                (name, bean) -> {
-                    if (injected.contains(name)
-                            || LockedProxies.interceptsLocked(bean)
-                            || Executor.class.isAssignableFrom(typeOf(name))
-                            || bean instanceof TaskScheduler) {
-                        users.add(name);
-                    }
-                });
-        users.removeAll(resourcesAndTheirDependencies());
-        Collections.reverse(users);
-        return users;
-    }
-
-    /** Whether Spring stops a resource before it destroys any bean, as it does with Lettuce's. */
-    boolean hasLifecycleResource() {
-        return singletons.keySet().stream()
-                .anyMatch(name -> singletons.get(name) instanceof Lifecycle && isResource(name));
-    }
-
-    private Set<String> resourcesAndTheirDependencies() {
-        Deque<String> pending = new ArrayDeque<>(clientNames());
-        singletons.forEach(
-                (name, bean) -> {
-                    if (bean instanceof RaftLockClientBuilderCustomizer || isResource(name)) {
-                        pending.add(name);
-                    }
-                });
-        Set<String> found = new HashSet<>();
-        while (!pending.isEmpty()) {
-            String name = pending.remove();
-            if (found.add(name)) {
-                Collections.addAll(pending, beanFactory.getDependenciesForBean(name));
-            }
-        }
-        return found;
-    }
-
-    private boolean isResource(String name) {
-        return ClassUtils.getAllInterfacesForClassAsSet(typeOf(name)).stream()
+    private static boolean isResource(Class<?> type) {
+        return ClassUtils.getAllInterfacesForClassAsSet(type).stream()
                 .anyMatch(ShutdownRoles::isResourceInterface);
     }
 
     private static boolean isResourceInterface(Class<?> type) {
         return RESOURCE.matcher(ClassUtils.getShortName(type)).matches()
-                || List.of(type.getInterfaces()).stream()
-                        .anyMatch(ShutdownRoles::isResourceInterface);
-    }
-
-    private Class<?> typeOf(String name) {
-        Object bean = singletons.get(name);
-        Class<?> type =
-                bean instanceof FactoryBean<?>
-                        ? beanFactory.getType(name, /* allowFactoryBeanInit= */ false)
-                        : bean == null ? null : bean.getClass();
-        return type == null ? Object.class : type;
+                || Stream.of(type.getInterfaces()).anyMatch(ShutdownRoles::isResourceInterface);
     }
 }

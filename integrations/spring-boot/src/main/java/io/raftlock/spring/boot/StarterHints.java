@@ -26,6 +26,9 @@ final class StarterHints implements RuntimeHintsRegistrar {
         Class<?>[] records = KnownProperties.RECORDS.toArray(Class<?>[]::new);
         BindableRuntimeHintsRegistrar.forTypes(records).registerHints(hints);
         new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(), records);
+        for (SpringField field : SpringField.values()) {
+            field.find().ifPresent(hints.reflection()::registerField);
+        }
         for (String name : OPTIONAL_CLASSES) {
             hints.reflection().registerTypeIfPresent(classLoader, name);
         }

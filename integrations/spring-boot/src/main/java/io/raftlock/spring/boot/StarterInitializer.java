@@ -36,7 +36,7 @@ final class StarterInitializer
                 new LockedBeanCheck(
                                 context.getBeanFactory(),
                                 new StartupErrors(context.getEnvironment()))
-                        .afterSingletonsInstantiated();
+                        .checkUnconfiguredContext();
             }
         }
 

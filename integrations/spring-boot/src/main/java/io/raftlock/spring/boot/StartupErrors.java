@@ -38,6 +38,21 @@ final class StartupErrors {
                 remedy);
     }
 
+    /**
+     * Reports an annotation that probably cannot work. The message must not depend on a call's
+     * values, so that it is logged only once.
+     */
+    void invalid(InvalidLockedException mistake) {
+        if (isStrict) {
+            throw mistake;
+        }
+        String problem = String.valueOf(mistake.getMessage());
+        if (logged.add(problem)) {
+            LOG.error(
+                    "{}. {} Set {}=true to reject it instead.", problem, mistake.action(), STRICT);
+        }
+    }
+
     void report(String problem, String remedy) {
         if (isStrict) {
             throw new StartupException(problem, remedy);

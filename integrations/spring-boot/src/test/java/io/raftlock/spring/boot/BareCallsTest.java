@@ -38,6 +38,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.EnableAspectJAutoProxy;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
@@ -361,16 +362,64 @@ class BareCallsTest {
                 () -> builder(Plain.class).run(STRICT), "Plain.work", "@ImportAutoConfiguration");
     }
 
+    @Lazy
+    static class LazyPlain extends Plain {}
+
+    @Scope("prototype")
+    static class PrototypePlain extends Plain {}
+
+    @Scope(value = "prototype", proxyMode = ScopedProxyMode.TARGET_CLASS)
+    static class ScopedPlain extends Plain {}
+
+    static class UnknownClass {
+        @Bean
+        @Lazy
+        Object unknown() {
+            return new Plain();
+        }
+    }
+
+    @EnableAspectJAutoProxy
+    static class Proxies {}
+
+    private static AnnotationConfigApplicationContext childOf(
+            ConfigurableApplicationContext parent, Class<?>... beans) {
+        AnnotationConfigApplicationContext child = new AnnotationConfigApplicationContext();
+        child.setEnvironment(Environments.withoutSystemProperties());
+        child.setParent(parent);
+        child.register(beans);
+        return child;
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Plain.class, LazyPlain.class, PrototypePlain.class, ScopedPlain.class})
+    void soIsAChildContext(Class<?> bean) {
+        try (ConfigurableApplicationContext parent = start(Plain.class, STRICT);
+                AnnotationConfigApplicationContext child = childOf(parent, bean)) {
+            assertStops(child::refresh, "Plain.work", "@ImportAutoConfiguration");
+        }
+    }
+
     @Test
-    void soIsAChildContext() {
+    void aLazyBeanOfAnUnknownClassIsReportedWhenItIsCreated() {
+        try (ConfigurableApplicationContext parent = start(Plain.class, STRICT);
+                AnnotationConfigApplicationContext child = childOf(parent, UnknownClass.class)) {
+            child.refresh();
+
+            assertStops(() -> child.getBean("unknown"), "Plain.work", "@ImportAutoConfiguration");
+        }
+    }
+
+    @Test
+    void aChildContextThatAppliesItsParentsAdviceIsNotReported() {
         try (ConfigurableApplicationContext parent = start(Plain.class, STRICT);
                 AnnotationConfigApplicationContext child =
-                        new AnnotationConfigApplicationContext()) {
-            child.setEnvironment(Environments.withoutSystemProperties());
-            child.setParent(parent);
-            child.register(Plain.class);
+                        childOf(parent, Proxies.class, LazyPlain.class)) {
+            child.refresh();
 
-            assertStops(child::refresh, "Plain.work", "@ImportAutoConfiguration");
+            child.getBean(LazyPlain.class).work();
+
+            assertThat(CALLS).containsExactly(true);
         }
     }
 

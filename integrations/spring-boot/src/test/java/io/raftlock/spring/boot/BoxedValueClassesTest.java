@@ -14,6 +14,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.ClassUtils;
 
 /** Names from Kotlin value classes, written here as Kotlin compiles them. */
@@ -50,7 +51,8 @@ class BoxedValueClassesTest {
         return LockNameTemplate.parse(
                 ClassUtils.getMethod(Orders.class, method, (Class<?>[]) null),
                 template,
-                new DefaultListableBeanFactory());
+                new DefaultListableBeanFactory(),
+                new StartupErrors(new MockEnvironment()));
     }
 
     private static String name(LockNameTemplate template, Object id) {

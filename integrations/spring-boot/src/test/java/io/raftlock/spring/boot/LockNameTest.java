@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.ClassUtils;
 
 import java.math.BigDecimal;
@@ -174,6 +175,7 @@ class LockNameTest {
         return LockNameTemplate.parse(
                 ClassUtils.getMethod(Methods.class, method, parameter),
                 template,
-                new DefaultListableBeanFactory());
+                new DefaultListableBeanFactory(),
+                new StartupErrors(new MockEnvironment()));
     }
 }

@@ -378,7 +378,8 @@ class ShutdownTest {
                             () ->
                                     !connections.isRunning()
                                             || (!shutdown.isRunning()
-                                                    && closing.getState() == Thread.State.WAITING));
+                                                    && closing.getState()
+                                                            == Thread.State.TIMED_WAITING));
                     assertThat(connections.isRunning()).isTrue();
                 });
 
@@ -445,7 +446,7 @@ class ShutdownTest {
     @Test
     void aHolderThatDoesNotEndIsLeftBehindInTime(CapturedOutput output) {
         ConfigurableApplicationContext program =
-                start(SmallProgram.class, "--spring.lifecycle.timeout-per-shutdown-phase=2100ms");
+                start(SmallProgram.class, "--spring.lifecycle.timeout-per-shutdown-phase=100ms");
         LockGrant grant = program.getBean(RaftLockClient.class).lock("holder").acquire();
         CompletableFuture<LossReason> lost = grant.lost().toCompletableFuture();
         long begin = System.nanoTime();
@@ -454,7 +455,7 @@ class ShutdownTest {
 
         assertThat(lost.join()).isEqualTo(LossReason.CLIENT_CLOSED);
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(20));
-        assertThat(output).contains("some locks were still held after 100 ms");
+        assertThat(output).contains("some locks were still held");
     }
 
     @Test

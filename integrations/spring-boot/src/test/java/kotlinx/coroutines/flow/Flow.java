@@ -1,0 +1,4 @@
+package kotlinx.coroutines.flow;
+
+/** Stands in for the type of that name, since the tests run without Kotlin. */
+public interface Flow<T> {}
