@@ -74,6 +74,7 @@ final class Destruction {
      * and reaches the steps that are registered here only as the dependents of their beans.
      */
     void begin() {
+        runningCalls.retain(beanFactory.getBeanProvider(RaftLockClient.class));
         runningCalls.await(RunningCalls.ALL_BEANS, timeout);
         closeClientsIfUnused();
         if (areClientsOpen()) {

@@ -65,7 +65,8 @@ final class LockedInterceptor implements MethodInterceptor {
 
     LockRequest requestOf(MethodInvocation invocation) {
         Object target = Objects.requireNonNull(invocation.getThis());
-        return methodOf(invocation).request(client.getObject(), target, invocation.getArguments());
+        return methodOf(invocation)
+                .request(runningCalls.client(client), target, invocation.getArguments());
     }
 
     @Override

@@ -1,12 +1,16 @@
 package io.raftlock.spring.boot;
 
+import io.raftlock.client.RaftLockClient;
+
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.beans.factory.BeanCreationNotAllowedException;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.ClassUtils;
 
 import java.lang.reflect.Method;
@@ -46,6 +50,8 @@ final class RunningCalls implements DisposableBean {
 
     private final Set<String> lockedBeans = ConcurrentHashMap.newKeySet();
 
+    private volatile @Nullable RaftLockClient retainedClient;
+
     // Guarded by this.
     private final Set<Call> calls = new HashSet<>();
     private final List<Predicate<String>> closed = new ArrayList<>();
@@ -64,6 +70,21 @@ final class RunningCalls implements DisposableBean {
     /** Returns the names of the beans with locked methods that have been created. */
     Set<String> lockedBeans() {
         return Set.copyOf(lockedBeans);
+    }
+
+    /** Keeps the client for later calls, since the context may forget it before it is closed. */
+    void retain(ObjectProvider<RaftLockClient> client) {
+        try {
+            retainedClient = client.getIfUnique();
+        } catch (BeanCreationNotAllowedException lazy) {
+            LOG.debug("the client for locked methods has never been used", lazy);
+        }
+    }
+
+    /** Returns the client for a new call. */
+    RaftLockClient client(ObjectProvider<RaftLockClient> client) {
+        RaftLockClient retained = retainedClient;
+        return retained == null ? client.getObject() : retained;
     }
 
     private static String beanOf(MethodInvocation invocation) {

@@ -1,5 +1,6 @@
 package io.raftlock.spring.boot;
 
+import io.raftlock.harness.host.Await;
 import io.raftlock.spring.boot.ShutdownCell.Holder;
 import io.raftlock.spring.boot.ShutdownCell.Need;
 
@@ -18,6 +19,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -39,6 +41,7 @@ import java.util.function.BooleanSupplier;
 /** An application that makes one call of a locked method. It uses only the starter's public API. */
 final class ShutdownApplication {
     private static final String LOCK = "${cell.lock}";
+    private static final String PORT = "local.server.port";
 
     @ImportAutoConfiguration({
         AopAutoConfiguration.class,
@@ -273,7 +276,13 @@ final class ShutdownApplication {
             case SCHEDULER, AWAITED_SCHEDULER -> {}
             case ASYNC, AWAITED_ASYNC -> job.runAsync();
             case REQUEST -> {
-                String port = context.getEnvironment().getRequiredProperty("local.server.port");
+                // An event sets this property.
+                Environment environment = context.getEnvironment();
+                Await.until(
+                        "the port is known",
+                        Duration.ofMinutes(1),
+                        () -> environment.containsProperty(PORT));
+                String port = environment.getRequiredProperty(PORT);
                 threads.submit(() -> request(port));
             }
             case LISTENER -> threads.submit(() -> context.publishEvent(new Message()));

@@ -149,7 +149,13 @@ class ShutdownOrderTest {
     void beansAreDestroyedInTheSameOrderWithAndWithoutTheStarter(boolean isEnabled) {
         ExecutorService pool = Executors.newSingleThreadExecutor();
         addDisposable("first", () -> assertThat(pool.isShutdown()).isTrue());
-        add("pool", ExecutorService.class, () -> pool);
+        beans.add(
+                context ->
+                        context.registerBean(
+                                "pool",
+                                ExecutorService.class,
+                                () -> pool,
+                                added -> added.setDestroyMethodName("shutdown")));
         addDisposable("flushes", () -> pool.execute(() -> {}));
         addClosingOrders();
         addDisposable("last", () -> {});
