@@ -535,9 +535,9 @@
           <forkCount>${test.forks}</forkCount>
           <groups>${test.tags}</groups>
           <systemPropertyVariables>
-
             <junit.jupiter.execution.timeout.default>${test.limit}</junit.jupiter.execution.timeout.default>
             <simulation.schedules>${simulation.schedules}</simulation.schedules>
+            <test.checkout>${maven.multiModuleProjectDirectory}</test.checkout>
             <test.effort>${test.effort}</test.effort>
             <jqwik.database>${project.build.directory}/jqwik-${surefire.forkNumber}</jqwik.database>
           </systemPropertyVariables>
@@ -554,6 +554,7 @@
           <systemPropertyVariables>
             <raftlock.class-data>${test.class-data}</raftlock.class-data>
             <junit.jupiter.execution.timeout.default>${test.limit}</junit.jupiter.execution.timeout.default>
+            <test.checkout>${maven.multiModuleProjectDirectory}</test.checkout>
             <test.effort>${test.effort}</test.effort>
             <jqwik.database>${project.build.directory}/jqwik-${surefire.forkNumber}</jqwik.database>
           </systemPropertyVariables>

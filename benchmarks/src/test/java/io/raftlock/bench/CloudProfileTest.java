@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.SourceTree;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ import java.util.Map;
 
 /** Checks only lower bounds on the delays, which a busy machine cannot break. */
 class CloudProfileTest {
-    private static final String SCRIPT = "../scripts/cloud-profile";
+    private static final String SCRIPT = SourceTree.file("scripts/cloud-profile").toString();
     private static final Duration BOUND = Duration.ofMinutes(2);
 
     @Test

@@ -2,6 +2,8 @@ package io.raftlock.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.SourceTree;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -16,9 +18,8 @@ import java.util.stream.Stream;
 
 /** Every promise and every known failure mode names tests, and those tests exist. */
 class GuaranteesTest {
-    private static final Path ROOT = Path.of("..");
-    private static final Path GUARANTEES = ROOT.resolve("docs/guarantees.md");
-    private static final Path FAILURE_MODES = ROOT.resolve("chaos-tests/KNOWN-FAILURE-MODES.md");
+    private static final Path GUARANTEES = SourceTree.file("docs/guarantees.md");
+    private static final Path FAILURE_MODES = SourceTree.file("chaos-tests/KNOWN-FAILURE-MODES.md");
 
     /** A test class, and optionally one of its methods. */
     private static final Pattern REFERENCE = Pattern.compile("`(\\w+(?:Test|IT))(?:\\.(\\w+))?`");
@@ -95,7 +96,7 @@ class GuaranteesTest {
 
     private static Map<String, String> testSources() throws IOException {
         Map<String, String> sources = new TreeMap<>();
-        for (Path parent : List.of(ROOT, ROOT.resolve("integrations"))) {
+        for (Path parent : List.of(SourceTree.root(), SourceTree.file("integrations"))) {
             try (Stream<Path> modules = Files.list(parent)) {
                 for (Path module : modules.toList()) {
                     Path tests = module.resolve("src/test/java");

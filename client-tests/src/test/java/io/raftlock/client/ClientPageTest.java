@@ -2,6 +2,8 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.SourceTree;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,11 +23,10 @@ import java.util.regex.Pattern;
 
 /** The examples in the client's reference and how-to guides, exactly as they appear there. */
 class ClientPageTest extends ThreadedClient {
-    private static final Path DOCS = Path.of("..", "docs");
     private static final Path THIS_FILE =
             Path.of("src/test/java/io/raftlock/client/ClientPageTest.java");
     private static final Path REACTOR =
-            Path.of("../examples/src/test/java/io/raftlock/examples/CancelledChainTest.java");
+            SourceTree.file("examples/src/test/java/io/raftlock/examples/CancelledChainTest.java");
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(.*?)```");
 
     private final BlockingQueue<String> done = new LinkedBlockingQueue<>();
@@ -285,16 +286,16 @@ class ClientPageTest extends ThreadedClient {
     /** The consumer tests and {@link FencingRecipesTest} run the examples above these headings. */
     @ParameterizedTest
     @CsvSource({
-        "client.md, ## Asynchronous code",
-        "client-failures.md, ## Fail fast during an outage",
-        "client-tuning.md, ## Async release",
-        "fencing.md, ## Commit before you release",
-        "leader-election.md, ## Start and stop work with a listener",
-        "lock-types.md, ## Lock sets"
+        "docs/client.md, ## Asynchronous code",
+        "docs/client-failures.md, ## Fail fast during an outage",
+        "docs/client-tuning.md, ## Async release",
+        "docs/fencing.md, ## Commit before you release",
+        "docs/leader-election.md, ## Start and stop work with a listener",
+        "docs/lock-types.md, ## Lock sets"
     })
     void theExamplesOfAPageAreTested(String name, String firstHeading) throws IOException {
         String code = codeOf(Files.readString(THIS_FILE)) + codeOf(Files.readString(REACTOR));
-        String page = Files.readString(DOCS.resolve(name));
+        String page = Files.readString(SourceTree.file(name));
         List<String> examples =
                 EXAMPLE.matcher(page.substring(page.indexOf(firstHeading)))
                         .results()

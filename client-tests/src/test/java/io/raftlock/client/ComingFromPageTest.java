@@ -2,6 +2,8 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.SourceTree;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -18,7 +20,7 @@ import java.util.regex.Pattern;
 
 /** The calls of this client that docs/coming-from.md has beside those of other lock services. */
 class ComingFromPageTest extends ThreadedClient {
-    private static final Path PAGE = Path.of("..", "docs", "coming-from.md");
+    private static final Path PAGE = SourceTree.file("docs/coming-from.md");
     private static final Path THIS_FILE =
             Path.of("src/test/java/io/raftlock/client/ComingFromPageTest.java");
 

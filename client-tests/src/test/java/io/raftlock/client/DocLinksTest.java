@@ -2,104 +2,77 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.docs.Links;
+import io.raftlock.harness.host.SourceTree;
+
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
-import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 
 /** Links between pages, and references to pages in messages and samples, lead to a heading. */
 class DocLinksTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final Set<String> GENERATED = Set.of("target", "data", "node_modules");
-    private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
-    private static final Pattern LINK =
-            Pattern.compile("]\\((?![a-z]+:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
-    private static final Pattern REFERENCE =
-            Pattern.compile("\\b(docs/[a-z-]+\\.md)(?:#([a-z0-9-]+))?");
-    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    /** Apart from the names of the planted pages, which would be broken references in this file. */
+    private static final String FOLDER = "docs/guides/";
+
+    @TempDir private Path tree;
 
     @Test
     void linksInPagesResolve() throws IOException {
-        List<String> broken = new ArrayList<>();
-        List<Path> pages = files(".*\\.md");
-        for (Path page : pages) {
-            for (MatchResult link : LINK.matcher(prose(page)).results().toList()) {
-                Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
-                if (!exists(target, link.group(2))) {
-                    broken.add(ROOT.relativize(page) + ": " + link.group());
-                }
-            }
-        }
-        assertThat(pages).contains(ROOT.resolve("README.md"));
-        assertThat(broken).isEmpty();
+        Links links = Links.in(SourceTree.root());
+
+        assertThat(links.files()).contains(SourceTree.file("README.md"));
+        assertThat(links.brokenLinks()).isEmpty();
     }
 
     @Test
     void referencesInSourcesAndSamplesResolve() throws IOException {
-        List<String> broken = new ArrayList<>();
-        List<Path> sources = files(".*\\.(java|ya?ml|xml|txt|js|html|sh)|scripts/[^.]+");
-        for (Path source : sources) {
-            for (MatchResult reference :
-                    REFERENCE.matcher(Files.readString(source)).results().toList()) {
-                if (!exists(ROOT.resolve(reference.group(1)), reference.group(2))) {
-                    broken.add(ROOT.relativize(source) + ": " + reference.group());
-                }
-            }
-        }
-        assertThat(sources).contains(ROOT.resolve("config/node1.yaml"));
-        assertThat(broken).isEmpty();
+        Links links = Links.in(SourceTree.root());
+
+        assertThat(links.files())
+                .contains(
+                        SourceTree.file("config/node1.yaml"),
+                        SourceTree.file("distribution/systemd/raft-lock.service"));
+        assertThat(links.brokenReferences()).isEmpty();
     }
 
-    private static boolean exists(Path target, String anchor) throws IOException {
-        return Files.exists(target)
-                && (anchor == null
-                        || HEADING.matcher(prose(target))
-                                .results()
-                                .anyMatch(heading -> anchorOf(heading.group(1)).equals(anchor)));
+    @Test
+    void plantedBrokenLinksAreFound() throws IOException {
+        write("README.md", "# Top");
+        write(
+                FOLDER + "page.md",
+                """
+                # A heading
+                Good: [a](../../README.md#top), [b](#a-heading), [c](https://example.com/gone.md)
+                Broken: [d](gone.md), [e](page.md#gone), [f](../../..), <img src="gone.png">
+                """);
+
+        assertThat(Links.in(tree).brokenLinks())
+                .containsExactly(
+                        FOLDER + "page.md: ](gone.md)",
+                        FOLDER + "page.md: ](page.md#gone)",
+                        FOLDER + "page.md: ](../../..)",
+                        FOLDER + "page.md: src=\"gone.png\"");
     }
 
-    private static String anchorOf(String heading) {
-        return heading.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9 _-]", "").replace(' ', '-');
+    @ParameterizedTest
+    @ValueSource(strings = {"Main.java", "a.service", "_a.tpl", "a.md", "bin/run", ".mvn/a.txt"})
+    void plantedBrokenReferencesAreFound(String file) throws IOException {
+        write(FOLDER + "page.md", "# A heading");
+        write(file, "See @page.md#a-heading, @gone.md and @page.md#gone.".replace("@", FOLDER));
+
+        assertThat(Links.in(tree).brokenReferences())
+                .containsExactly(
+                        file + ": " + FOLDER + "gone.md", file + ": " + FOLDER + "page.md#gone");
     }
 
-    private static String prose(Path page) throws IOException {
-        return CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
-    }
-
-    /** Returns the files of the checkout whose relative paths match. */
-    private static List<Path> files(String regex) throws IOException {
-        List<Path> found = new ArrayList<>();
-        Files.walkFileTree(
-                ROOT,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult preVisitDirectory(
-                            Path directory, BasicFileAttributes any) {
-                        String name = String.valueOf(directory.getFileName());
-                        boolean isSkipped = GENERATED.contains(name) || name.startsWith(".");
-                        return isSkipped && !directory.equals(ROOT)
-                                ? FileVisitResult.SKIP_SUBTREE
-                                : FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes any) {
-                        if (ROOT.relativize(file).toString().matches(regex)) {
-                            found.add(file);
-                        }
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
-        return found;
+    private void write(String path, String text) throws IOException {
+        Path file = tree.resolve(path);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
     }
 }

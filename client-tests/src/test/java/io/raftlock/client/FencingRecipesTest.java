@@ -6,6 +6,7 @@ import io.raftlock.client.guard.ColumnGuard;
 import io.raftlock.client.guard.HighWaterMarks;
 import io.raftlock.client.guard.StaleTokenException;
 import io.raftlock.client.guard.TableGuard;
+import io.raftlock.harness.host.SourceTree;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -250,7 +251,7 @@ class FencingRecipesTest extends ThreadedClient {
         assertThat(blocks("java", guardsSection()))
                 .hasSize(4)
                 .allMatch(block -> code.contains(codeOf(block)));
-        String readme = blocks("java", Files.readString(Path.of("..", "README.md"))).get(0);
+        String readme = blocks("java", Files.readString(SourceTree.file("README.md"))).get(0);
         assertThat(code).contains(codeOf(readme.substring(readme.indexOf('{') + 1)));
     }
 
@@ -302,7 +303,7 @@ class FencingRecipesTest extends ThreadedClient {
     }
 
     private static String guardsSection() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "fencing.md"));
+        String page = Files.readString(SourceTree.file("docs/fencing.md"));
         return page.substring(0, page.indexOf("\n## Commit before you release"));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.guard.StaleTokenException;
 import io.raftlock.client.guard.TableGuard;
+import io.raftlock.harness.host.SourceTree;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +27,7 @@ import java.util.regex.Pattern;
  * The table guard of docs/fencing.md with real grants. {@link FencingRecipesTest} runs the recipes.
  */
 class GuardDocTest extends ThreadedClient {
-    private static final Path PAGE = Path.of("..", "docs", "fencing.md");
+    private static final Path PAGE = SourceTree.file("docs/fencing.md");
     private static final Pattern CREATE = Pattern.compile("`(CREATE TABLE [^`]+)`");
 
     private final DriverManagerDataSource dataSource =

@@ -2,6 +2,8 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.SourceTree;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -17,7 +19,7 @@ import java.util.regex.Pattern;
 
 /** The one-line examples in the table of docs/lock-types.md, exactly as they appear there. */
 class LockTypesPageTest extends ThreadedClient {
-    private static final Path PAGE = Path.of("..", "docs", "lock-types.md");
+    private static final Path PAGE = SourceTree.file("docs/lock-types.md");
     private static final Path THIS_FILE =
             Path.of("src/test/java/io/raftlock/client/LockTypesPageTest.java");
     private static final Pattern LINE =

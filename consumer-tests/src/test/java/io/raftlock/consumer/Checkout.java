@@ -1,5 +1,7 @@
 package io.raftlock.consumer;
 
+import io.raftlock.harness.host.SourceTree;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Reads the pages and poms of this project. */
 final class Checkout {
-    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    static final Path ROOT = SourceTree.root();
 
     private Checkout() {}
 

@@ -3,6 +3,7 @@ package io.raftlock.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.harness.cluster.Distribution;
+import io.raftlock.harness.docs.Links;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,15 @@ class ArchiveIT {
                                                         built.resolve(jar)))
                                         .as(jar)
                                         .isEqualTo(-1));
+    }
+
+    @Test
+    void linksAndReferencesResolveWithoutTheCheckout() throws IOException {
+        Links links = Links.in(archive.folder());
+
+        assertThat(links.files()).contains(links.root().resolve("docs/README.md"));
+        assertThat(links.brokenLinks()).isEmpty();
+        assertThat(links.brokenReferences()).isEmpty();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.SourceTree;
 
 import org.junit.jupiter.api.Test;
 
@@ -203,7 +204,7 @@ class HelmChartIT extends OnKubernetes {
         Manifests all =
                 render("--set prometheusRule.stuckLocks=true -f " + resource("all-values.yaml"));
         JsonNode groups = all.get("PrometheusRule", "locks").at("/spec/groups");
-        Path rules = Path.of("../monitoring/stuck-lock-alerts.yml");
+        Path rules = SourceTree.file("monitoring/stuck-lock-alerts.yml");
 
         assertThat(groups).hasSize(2);
         assertThat(groups.get(1))
@@ -215,7 +216,7 @@ class HelmChartIT extends OnKubernetes {
         Manifests all = render("-f " + resource("all-values.yaml"));
 
         assertThat(all.get("PrometheusRule", "locks").path("spec"))
-                .isEqualTo(Manifests.YAML.readTree(Path.of("../monitoring/alerts.yml").toFile()));
+                .isEqualTo(Manifests.YAML.readTree(SourceTree.file("monitoring/alerts.yml").toFile()));
         assertThat(all.get("Certificate", "locks-user-ops").at("/spec/usages").toString())
                 .contains("client auth")
                 .doesNotContain("server auth");
@@ -227,7 +228,7 @@ class HelmChartIT extends OnKubernetes {
 
     @Test
     void thePlainManifestIsRenderedFromTheChartAndAppliesOverTheReleasedOne() throws IOException {
-        String script = Path.of("../scripts/render-manifest").toAbsolutePath().toString();
+        String script = SourceTree.file("scripts/render-manifest").toString();
         assertThat(shell.run("'" + script + "' 2>/dev/null"))
                 .as("run scripts/render-manifest >distribution/kubernetes/raft-lock.yaml")
                 .isEqualTo(Files.readString(Path.of("kubernetes/raft-lock.yaml")).strip());

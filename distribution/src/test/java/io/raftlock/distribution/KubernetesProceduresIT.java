@@ -65,7 +65,7 @@ class KubernetesProceduresIT extends OnKubernetes {
 
     /** The same rollout opens the Redis port. */
     private void upgradeWhileAPodIsDown() throws IOException {
-        List<String> steps = Section.of("kubernetes.md", "Upgrade an unhealthy cluster").blocks();
+        List<String> steps = Section.of("docs/kubernetes.md", "Upgrade an unhealthy cluster").blocks();
         String openRedis = UPGRADE + "--set redis.enabled=true,config.redis.max-ttl=5s";
         String healthy = "kubectl get pods raft-lock-1 raft-lock-2" + UIDS;
         String before = shell.run(healthy);

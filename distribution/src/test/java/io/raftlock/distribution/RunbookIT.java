@@ -41,9 +41,9 @@ class RunbookIT {
 
         String output =
                 run(
-                        Section.of("install.md", "Start a trial cluster").script()
-                                + Section.of("install.md", "Acquire a lock").script()
-                                + Section.of("install.md", "Release the lock of a hung job")
+                        Section.of("docs/install.md", "Start a trial cluster").script()
+                                + Section.of("docs/install.md", "Acquire a lock").script()
+                                + Section.of("docs/install.md", "Release the lock of a hung job")
                                         .script());
 
         assertThat(output)
@@ -70,20 +70,20 @@ class RunbookIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"members.md", "backup.md", "runbook.md"})
+    @ValueSource(strings = {"docs/members.md", "docs/backup.md", "docs/runbook.md"})
     void aPageCanBeFollowedFromTopToBottom(String page) throws IOException {
         follow(Section.of(page));
     }
 
     @Test
     void allNodesCanBeRestartedAndReset() throws IOException {
-        follow(List.of(Section.of("upgrade.md", "Restart all nodes")));
+        follow(List.of(Section.of("docs/upgrade.md", "Restart all nodes")));
         reset();
     }
 
     @ParameterizedTest
     @Tag("long")
-    @ValueSource(strings = {"upgrade.md", "members.md", "backup.md", "runbook.md"})
+    @ValueSource(strings = {"docs/upgrade.md", "docs/members.md", "docs/backup.md", "docs/runbook.md"})
     void aPageCanBeFollowedFromTopToBottomAndUndone(String page) throws IOException {
         follow(Section.of(page));
         reset();
@@ -101,7 +101,7 @@ class RunbookIT {
     }
 
     private void reset() throws IOException {
-        Section reset = Section.of("install.md", "Stop or reset the trial cluster");
+        Section reset = Section.of("docs/install.md", "Stop or reset the trial cluster");
         run(reset.script());
         assertAllAnswer(3, reset);
     }

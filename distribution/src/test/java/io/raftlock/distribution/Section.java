@@ -1,8 +1,9 @@
 package io.raftlock.distribution;
 
+import io.raftlock.harness.host.SourceTree;
+
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -13,7 +14,7 @@ record Section(String title, List<String> blocks) {
 
     /** Returns the sections of a page that have blocks. Each ends at the next heading. */
     static List<Section> of(String page) throws IOException {
-        return Stream.of(Files.readString(Path.of("../docs", page)).split("\n#{2,3} "))
+        return Stream.of(Files.readString(SourceTree.file(page)).split("\n#{2,3} "))
                 .map(text -> new Section(text.lines().findFirst().orElse(""), blocks(text)))
                 .filter(section -> !section.blocks().isEmpty())
                 .toList();

@@ -59,7 +59,7 @@ class ServiceIT {
                 onMachine(
                         INSTALL
                                 + "secret=long-enough\n"
-                                + Section.of("install.md", "As a service").script()
+                                + Section.of("docs/install.md", "As a service").script()
                                 + """
                 timeout 60 sh -c 'until grep "the log level is debug" /run/n1.log; do sleep 0.2; done'
                 """
@@ -101,7 +101,7 @@ class ServiceIT {
     void theUnitIsValidAndGivesUpOnlyOnARemovedNode() throws IOException {
         String output =
                 onMachine(
-                        Section.of("install.md", "Without the Debian package").script()
+                        Section.of("docs/install.md", "Without the Debian package").script()
                                 + """
                 unit=/etc/systemd/system/raft-lock.service
                 systemd-analyze verify $unit 2>&1 | sed -n /raft-lock/p | diff /dev/null -

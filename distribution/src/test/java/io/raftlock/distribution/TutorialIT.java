@@ -2,6 +2,8 @@ package io.raftlock.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.SourceTree;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +21,7 @@ class TutorialIT {
     @Test
     void aDepositSurvivesTheLeaderAndALateOneIsRejected(@TempDir Path directory)
             throws IOException {
-        String page = Files.readString(Path.of("../docs/tutorial.md"));
+        String page = Files.readString(SourceTree.file("docs/tutorial.md"));
         String steps = page.substring(page.indexOf("\n## Start a cluster"));
         String script = String.join("", firstGroups("(?s)```sh\n(.*?)```", steps));
         String host = Unpacked.ownNetwork() + 1;

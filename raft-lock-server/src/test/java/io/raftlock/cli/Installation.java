@@ -3,6 +3,7 @@ package io.raftlock.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.SourceTree;
 import io.raftlock.server.Patience;
 
 import java.io.File;
@@ -33,7 +34,7 @@ record Installation(Path root, String endpoints) {
         Path bin = Files.createDirectories(root.resolve("bin"));
         for (String script : SCRIPTS) {
             Files.copy(
-                    Path.of("../scripts", script),
+                    SourceTree.file("scripts/" + script),
                     bin.resolve(script),
                     StandardCopyOption.COPY_ATTRIBUTES);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.SourceTree;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.Patience;
@@ -86,7 +87,7 @@ class RollingRestartTest {
     @Tag("slow")
     void aCommandThatRestartsNothingFailsTheScript(@TempDir Path root) throws IOException {
         Installation installed = Installation.in(root, node.address());
-        Files.copy(Path.of("../scripts/rolling-restart"), root.resolve("bin/rolling-restart"));
+        Files.copy(SourceTree.file("scripts/rolling-restart"), root.resolve("bin/rolling-restart"));
         Files.writeString(
                 root.resolve("node.yaml"),
                 "members: [{id: n1, raft: '127.0.0.1:1', client: '%s'}]".formatted(node.address()));

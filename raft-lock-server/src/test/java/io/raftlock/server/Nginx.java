@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.ServerProcess;
+import io.raftlock.harness.host.SourceTree;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,7 +65,7 @@ public final class Nginx implements AutoCloseable {
 
     /** Starts a proxy for one node, with the settings of docs/http-api.md. */
     public static Nginx asDocumented(Path folder, int port, String nodeUrl) throws IOException {
-        String page = Files.readString(Path.of("../docs/http-api.md"));
+        String page = Files.readString(SourceTree.file("docs/http-api.md"));
         int start = page.indexOf("upstream raft_lock");
         String settings =
                 page.substring(start, page.indexOf("```", start))

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.run;
 
+import io.raftlock.harness.host.SourceTree;
 import io.raftlock.harness.mutation.Mutation;
 import io.raftlock.harness.mutation.SourceChange;
 
@@ -170,7 +171,7 @@ public final class Sabotage {
                                             "return obstacle;",
                                             "return \"\";"))));
 
-    static final String DEFAULT_SOURCES = "../raft-lock-server/src/main/java";
+    static final String DEFAULT_SOURCES = SourceTree.file("raft-lock-server/src/main/java").toString();
 
     private Sabotage() {}
 

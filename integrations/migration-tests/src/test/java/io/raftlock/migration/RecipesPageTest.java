@@ -2,6 +2,8 @@ package io.raftlock.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.SourceTree;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,18 +15,18 @@ import java.nio.file.Path;
 class RecipesPageTest {
     @ParameterizedTest
     @CsvSource({
-        "switching.md, LockStage",
-        "switching.md, SwitchingLocks",
-        "switching.md, SwitchingKeys",
-        "switching.md, BothLockProviders",
-        "redisson.md, RedissonTokens",
-        "coming-from.md, RaftLockExecutor"
+        "docs/switching.md, LockStage",
+        "docs/switching.md, SwitchingLocks",
+        "docs/switching.md, SwitchingKeys",
+        "docs/switching.md, BothLockProviders",
+        "docs/redisson.md, RedissonTokens",
+        "docs/coming-from.md, RaftLockExecutor"
     })
     void thePageHasTheTestedCode(String page, String type) throws IOException {
         String source =
                 Files.readString(Path.of("src/test/java/io/raftlock/migration", type + ".java"));
 
-        assertThat(Files.readString(Path.of("../../docs", page)))
+        assertThat(Files.readString(SourceTree.file(page)))
                 .containsIgnoringWhitespaces(source.replaceAll("(?m)^(package|import) .*", ""));
     }
 }

@@ -9,6 +9,7 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.guard.StaleTokenException;
 import io.raftlock.client.guard.TableGuard;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.SourceTree;
 import io.raftlock.test.TestCluster;
 
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -135,7 +136,7 @@ class FencedRecipeTest {
 
     @Test
     void thePageHasThisRecipe() throws IOException {
-        String page = Files.readString(Path.of("../../docs/shedlock.md"));
+        String page = Files.readString(SourceTree.file("docs/shedlock.md"));
         String recipe = page.split("## Protecting data", 2)[1].split("```(java)?", 3)[1];
         String code =
                 Files.readString(

@@ -1,6 +1,7 @@
 package io.raftlock.harness.cluster;
 
 import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.SourceTree;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,7 +26,7 @@ public record Distribution(Path jar) {
 
     private static final Pattern JAR =
             Pattern.compile("raft-lock-server-[0-9.]+(-SNAPSHOT)?\\.jar");
-    private static final String DEFAULT_FOLDER = "../raft-lock-server/target";
+    private static final String DEFAULT_FOLDER = "raft-lock-server/target";
 
     /**
      * Finds the jar that the build has made.
@@ -62,9 +63,8 @@ public record Distribution(Path jar) {
     }
 
     private static Path folder() {
-        return Path.of(System.getProperty(FOLDER_PROPERTY, DEFAULT_FOLDER))
-                .toAbsolutePath()
-                .normalize();
+        String byDefault = SourceTree.file(DEFAULT_FOLDER).toString();
+        return Path.of(System.getProperty(FOLDER_PROPERTY, byDefault)).toAbsolutePath().normalize();
     }
 
     /** Whether this build has the command {@code history}, which older ones lack. */

@@ -13,6 +13,7 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.harness.host.ServerProcess;
+import io.raftlock.harness.host.SourceTree;
 import io.raftlock.server.Nginx;
 import io.raftlock.server.Patience;
 
@@ -44,7 +45,7 @@ import java.util.stream.IntStream;
  */
 class ExamplesFailoverTest {
     private static final Duration HOLD = Duration.ofSeconds(Long.getLong("http.holdSeconds", 6));
-    private static final Path EXAMPLES = Path.of("../examples/http").toAbsolutePath().normalize();
+    private static final Path EXAMPLES = SourceTree.file("examples/http");
     private static final Pattern TOKEN = Pattern.compile("token (\\d+)\n");
 
     /** Both take the URLs, a name, a TTL in seconds, and whether to hold on until a loss. */

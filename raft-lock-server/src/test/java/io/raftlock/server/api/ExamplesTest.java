@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.SourceTree;
 import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
@@ -27,7 +28,6 @@ import java.util.regex.Pattern;
 
 /** The examples and the manual's commands, run as they are written. */
 class ExamplesTest {
-    private static final Path ROOT = Path.of("..");
 
     private static LocalCluster cluster;
 
@@ -67,7 +67,7 @@ class ExamplesTest {
     }
 
     private static String file(String example) {
-        return ROOT.resolve("examples/http").resolve(example).toString();
+        return SourceTree.file("examples/http").resolve(example).toString();
     }
 
     @ParameterizedTest
@@ -108,7 +108,7 @@ class ExamplesTest {
     @Test
     void theCommandsOfTheManualTakeALock() throws IOException {
         assumeInstalled("lock.sh");
-        String block = Files.readString(ROOT.resolve("docs/http-api.md")).split("```(sh)?")[1];
+        String block = Files.readString(SourceTree.file("docs/http-api.md")).split("```(sh)?")[1];
         String commands = block.replaceAll("http://[^/]+", cluster.url(0));
 
         Programs.Result result = run("sh", "-ec", commands);

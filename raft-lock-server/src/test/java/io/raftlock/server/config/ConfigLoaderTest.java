@@ -3,6 +3,8 @@ package io.raftlock.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.harness.host.SourceTree;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,7 +178,7 @@ class ConfigLoaderTest {
     @Test
     void theReadyConfigurationsAreValid() {
         for (int node = 1; node <= 3; node++) {
-            Path file = Path.of("..", "config", "node" + node + ".yaml");
+            Path file = SourceTree.file("config/node" + node + ".yaml");
             ServerConfig config = ConfigLoader.of(file).node().server();
 
             assertThat(config.nodeId()).isEqualTo("n" + node);

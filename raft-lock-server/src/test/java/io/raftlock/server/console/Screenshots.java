@@ -5,6 +5,7 @@ import io.raftlock.client.DistributedLock;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.harness.host.SourceTree;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
 
 /** Takes the pictures of docs/console.md. Only scripts/screenshots runs it. */
 class Screenshots {
-    private static final Path IMAGES = Path.of("../docs/images");
+    private static final Path IMAGES = SourceTree.file("docs/images");
     private static final Duration LOAD = Duration.ofSeconds(Long.getLong("load.seconds", 60));
     private static final int DESK = 1248;
     private static final int PHONE = 390;

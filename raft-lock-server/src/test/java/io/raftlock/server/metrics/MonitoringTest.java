@@ -15,6 +15,7 @@ import io.raftlock.harness.cluster.NodeConnection;
 import io.raftlock.harness.cluster.PlainSession;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.SourceTree;
 import io.raftlock.server.Installed;
 import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
@@ -40,9 +41,9 @@ import java.util.stream.Stream;
 
 /** The metrics of real nodes, and the alerts and the dashboard that are built on them. */
 class MonitoringTest {
-    private static final Path ALERTS = Path.of("../monitoring/alerts.yml");
+    private static final Path ALERTS = SourceTree.file("monitoring/alerts.yml");
     private static final Path OPTIONAL_ALERTS = ALERTS.resolveSibling("stuck-lock-alerts.yml");
-    private static final Path DASHBOARD = Path.of("../monitoring/dashboard.json");
+    private static final Path DASHBOARD = SourceTree.file("monitoring/dashboard.json");
     private static final Pattern METRIC = Pattern.compile("\\b(raftlock|jvm)_\\w+");
 
     @TempDir static Path folder;
@@ -144,7 +145,7 @@ class MonitoringTest {
 
     @Test
     void theManualHasEachMetricAndAlert() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/monitoring.md")))
+        assertThat(Files.readString(SourceTree.file("docs/monitoring.md")))
                 .contains(
                         scrape().lines()
                                 .filter(line -> line.startsWith("# TYPE raftlock"))

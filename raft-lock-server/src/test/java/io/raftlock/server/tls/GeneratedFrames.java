@@ -1,5 +1,6 @@
 package io.raftlock.server.tls;
 
+import io.raftlock.harness.host.SourceTree;
 import io.raftlock.server.raft.transport.RaftFrames;
 
 import net.jqwik.api.Arbitraries;
@@ -19,7 +20,7 @@ import java.util.List;
 /** Frames for property tests: samples of every kind with up to three defects, and noise. */
 final class GeneratedFrames {
     private static final Path GOLDEN =
-            Path.of("../raft-lock-client/src/test/resources/golden/frames.properties");
+            SourceTree.file("raft-lock-client/src/test/resources/golden/frames.properties");
 
     private GeneratedFrames() {}
 

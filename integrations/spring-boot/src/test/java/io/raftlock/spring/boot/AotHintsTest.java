@@ -2,6 +2,8 @@ package io.raftlock.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.SourceTree;
+
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.generate.DefaultGenerationContext;
@@ -122,7 +124,7 @@ class AotHintsTest {
         Pattern lookup = Pattern.compile("isPresent\\(\\s*\"([^\"]+)\"");
         List<String> names = new ArrayList<>(List.of(MyBatisSessions.HOLDER));
         try (Stream<Path> files =
-                Files.list(Path.of("../spring-boot/src/main/java/io/raftlock/spring/boot"))) {
+                Files.list(SourceTree.file("integrations/spring-boot/src/main/java/io/raftlock/spring/boot"))) {
             for (Path file : files.toList()) {
                 lookup.matcher(Files.readString(file))
                         .results()

@@ -8,6 +8,7 @@ import io.raftlock.client.SessionState;
 import io.raftlock.client.guard.ColumnGuard;
 import io.raftlock.client.guard.StaleTokenException;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.SourceTree;
 import io.raftlock.test.TestCluster;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -37,9 +38,9 @@ import javax.sql.DataSource;
 class PausedHolderTest {
     private static final Duration BOUND = Duration.ofMinutes(1);
     private static final TestCluster CLUSTER = new TestCluster();
-    private static final Path PAGE = Path.of("../../docs/spring-boot.md");
+    private static final Path PAGE = SourceTree.file("docs/spring-boot.md");
     private static final Path THIS_FILE =
-            Path.of("../spring-boot/src/test/java/io/raftlock/spring/boot/PausedHolderTest.java");
+            SourceTree.file("integrations/spring-boot/src/test/java/io/raftlock/spring/boot/PausedHolderTest.java");
 
     @Autowired private Payments payments;
     @Autowired private PausingJdbc jdbc;

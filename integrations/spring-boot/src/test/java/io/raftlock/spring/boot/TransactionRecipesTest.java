@@ -10,6 +10,7 @@ import io.raftlock.client.guard.ColumnGuard;
 import io.raftlock.client.guard.StaleTokenException;
 import io.raftlock.client.guard.TableGuard;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.SourceTree;
 
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -92,9 +93,9 @@ import javax.sql.DataSource;
 @Timeout(180)
 class TransactionRecipesTest {
     private static final Duration BOUND = Duration.ofMinutes(2);
-    private static final Path PAGE = Path.of("../../docs/spring-transactions.md");
+    private static final Path PAGE = SourceTree.file("docs/spring-transactions.md");
     private static final Path TESTS =
-            Path.of("../spring-boot/src/test/java/io/raftlock/spring/boot");
+            SourceTree.file("integrations/spring-boot/src/test/java/io/raftlock/spring/boot");
 
     /** Runs once, after the next read of a balance. */
     private static final AtomicReference<Runnable> AFTER_READ = new AtomicReference<>();

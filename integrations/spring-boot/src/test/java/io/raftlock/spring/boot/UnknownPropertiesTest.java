@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.SourceTree;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -23,7 +24,6 @@ import org.springframework.mock.env.MockEnvironment;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -186,8 +186,7 @@ class UnknownPropertiesTest {
     void everyPropertyThatAnIdeOffersIsKnown(CapturedOutput output) throws IOException {
         String metadata =
                 Files.readString(
-                        Path.of(
-                                "../spring-boot/target/classes/META-INF/spring-configuration-metadata.json"));
+                        SourceTree.file("integrations/spring-boot/target/classes/META-INF/spring-configuration-metadata.json"));
         Map<String, String> offered = new HashMap<>();
         Pattern.compile("\"name\": \"(raft-lock\\.[^\"]+)\"")
                 .matcher(metadata)

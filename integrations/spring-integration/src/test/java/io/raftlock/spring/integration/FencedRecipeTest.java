@@ -6,6 +6,7 @@ import io.raftlock.client.LockInfo;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.guard.TableGuard;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.SourceTree;
 import io.raftlock.test.TestCluster;
 
 import org.junit.jupiter.api.Tag;
@@ -15,7 +16,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.Optional;
@@ -113,12 +113,11 @@ class FencedRecipeTest {
 
     @Test
     void thePageHasThisRecipe() throws IOException {
-        String page = Files.readString(Path.of("../../docs/spring-integration.md"));
+        String page = Files.readString(SourceTree.file("docs/spring-integration.md"));
         String recipe = page.split("## Protecting data", 2)[1].split("```(java)?", 3)[1];
         String code =
                 Files.readString(
-                        Path.of(
-                                "../spring-integration/src/test/java/io/raftlock/spring/integration/FencedRecipeTest.java"));
+                        SourceTree.file("integrations/spring-integration/src/test/java/io/raftlock/spring/integration/FencedRecipeTest.java"));
         assertThat(code.replaceAll("\\s", "")).contains(recipe.replaceAll("\\s", ""));
     }
 }
