@@ -23,8 +23,8 @@
   <modules>
     <module>bom</module>
     <module>raft-lock-client</module>
-    <module>process-harness</module>
-    <module>engine-queues</module>
+    <module>tests/harness</module>
+    <module>raft-lock-engine-queues</module>
     <module>raft-lock-server</module>
     <module>raft-lock-embedded</module>
     <module>examples</module>
@@ -113,7 +113,7 @@
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.2.1</spring-boot4.version>
     <spring.version>6.2.19</spring.version>
-    <!-- The class-data archive for the JVMs that tests start: see ClassData in process-harness. -->
+    <!-- The class-data archive for the JVMs that tests start: see ClassData in tests/harness. -->
     <test.class-data>${maven.multiModuleProjectDirectory}/raft-lock-server/target/class-data/tests.jsa</test.class-data>
     <!-- The percentage of their seeds and rounds that randomized tests run: see the test class Effort. -->
     <test.effort>20</test.effort>
@@ -181,7 +181,7 @@
         <artifactId>jraft-core</artifactId>
         <version>${jraft.version}</version>
         <exclusions>
-          <!-- The module engine-queues declares those that the engine needs. -->
+          <!-- The module raft-lock-engine-queues declares those that the engine needs. -->
           <exclusion>
             <groupId>*</groupId>
             <artifactId>*</artifactId>
@@ -762,12 +762,12 @@
         </property>
       </activation>
       <modules>
-        <module>client-tests</module>
+        <module>tests/client</module>
         <module>chaos-tests</module>
-        <module>integrations/spring-boot-4</module>
-        <module>integrations/migration-tests</module>
+        <module>tests/spring-boot-4</module>
+        <module>tests/migration</module>
         <module>examples/spring-boot</module>
-        <module>consumer-tests</module>
+        <module>tests/consumers</module>
       </modules>
     </profile>
     <profile>

@@ -1,5 +1,5 @@
 # Node 1 of the three-node trial cluster that the script "cluster" starts on one machine.
-# docs/configuration.md explains all keys. An unknown key prevents the node from starting.
+# docs/operate/configuration.md explains all keys. An unknown key prevents the node from starting.
 
 # The id of this node in "members" below.
 node-id: n1

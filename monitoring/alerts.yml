@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. Give each cluster its own scrape job or namespace; see docs/monitoring.md.
+# Alert rules for Prometheus. Give each cluster its own scrape job or namespace; see docs/operate/monitoring.md.
 groups:
   - name: raft-lock
     rules:

@@ -1,5 +1,5 @@
 # Optional alert rules for Prometheus. Elections and standbys hold and wait for ever, so list their
-# names in the nodes' metrics.ignored-prefixes first; see docs/monitoring.md.
+# names in the nodes' metrics.ignored-prefixes first; see docs/operate/monitoring.md.
 groups:
   - name: raft-lock-stuck-locks
     rules:

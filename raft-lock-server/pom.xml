@@ -56,8 +56,8 @@
       <artifactId>raft-lock-engine-queues</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- For IDEs and for builds that stop before "package", when engine-queues has no jar yet. -->
-    <!-- It must follow engine-queues, whose rewritten copy has to come first on the class path. -->
+    <!-- For IDEs and for builds that stop before "package", when raft-lock-engine-queues has no jar yet. -->
+    <!-- It must follow raft-lock-engine-queues, whose rewritten copy has to come first on the class path. -->
     <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>

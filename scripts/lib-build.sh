@@ -107,8 +107,8 @@ is_current() {
     # An interrupted build may have left half a jar.
     [[ ! -e ${mark%/*}/.building ]] || return 1
     [[ ! ${mark%/*}/.built -nt $mark ]] || mark=${mark%/*}/.built
-    [[ $1 == raft-lock-server ]] || inputs+=(process-harness)
-    [[ $1 == examples ]] || inputs+=(engine-queues raft-lock-server)
+    [[ $1 == raft-lock-server ]] || inputs+=(tests/harness)
+    [[ $1 == examples ]] || inputs+=(raft-lock-engine-queues raft-lock-server)
     for module in "${inputs[@]}"; do
         sources+=("$root/$module/pom.xml" "$root/$module/src/main")
     done

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # It shares variables with raft-lock.
-# Combines the user's JVM options with the launcher's defaults: see docs/configuration.md#jvm-options.
+# Combines the user's JVM options with the launcher's defaults: see docs/operate/configuration.md#jvm-options.
 
 # A command often runs in a node's environment. With these options, it would compete for the node's
 # ports, log files and memory, or mix diagnostics into its output.

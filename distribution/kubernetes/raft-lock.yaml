@@ -1,4 +1,4 @@
-# Three nodes. They need your image and the secret "raft-lock": see docs/kubernetes.md.
+# Three nodes. They need your image and the secret "raft-lock": see docs/operate/kubernetes.md.
 # Rendered from the Helm chart by scripts/render-manifest.
 ---
 apiVersion: policy/v1

@@ -5,6 +5,7 @@
     <groupId>io.raftlock</groupId>
     <artifactId>raft-lock</artifactId>
     <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raft-lock-client-tests</artifactId>
   <name>raft-lock-client-tests</name>

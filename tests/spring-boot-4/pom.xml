@@ -128,7 +128,7 @@
   <build>
     <testResources>
       <testResource>
-        <directory>../spring-boot/src/test/resources</directory>
+        <directory>../../integrations/spring-boot/src/test/resources</directory>
       </testResource>
     </testResources>
     <plugins>
@@ -175,7 +175,7 @@
         </configuration>
       </plugin>
     </plugins>
-    <testSourceDirectory>../spring-boot/src/test/java</testSourceDirectory>
+    <testSourceDirectory>../../integrations/spring-boot/src/test/java</testSourceDirectory>
   </build>
   <profiles>
     <profile>

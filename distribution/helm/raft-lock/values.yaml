@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains installation and the procedures.
+# docs/operate/kubernetes.md explains installation and the procedures.
 
 # Lets "helm install" create a new, empty cluster. Bootstrapping is disabled again after the
 # installation, and upgrades ignore this value. Leave it off to reuse volumes or to restore a backup.
@@ -29,7 +29,7 @@ adminSecret:
 
 # A change takes effect without a restart.
 logLevel: info
-# Additional keys from docs/configuration.md, such as {session: {min-ttl: 5s}}. A change restarts the nodes.
+# Additional keys from docs/operate/configuration.md, such as {session: {min-ttl: 5s}}. A change restarts the nodes.
 # {cluster: production} names a new cluster, so that clients can expect it. The name cannot change later.
 config: {}
 # Additional host names that HTTP API requests without TLS may use, such as that of an Ingress.

@@ -16,7 +16,7 @@ become ready, but it ignores both the pods with lower ordinals and the disruptio
     {{- if not (include "raft-lock.isReady" (lookup "v1" "Pod" $namespace $pod)) -}}
       {{- $down = append $down $pod -}}
     {{- else if ge (len $down) (div $voters 2) -}}
-      {{- fail (printf "this upgrade would restart %s while the majority depends on it (not ready: %s): wait until all pods are ready, or follow \"Upgrade an unhealthy cluster\" in docs/kubernetes.md" $pod (join ", " $down)) -}}
+      {{- fail (printf "this upgrade would restart %s while the majority depends on it (not ready: %s): wait until all pods are ready, or follow \"Upgrade an unhealthy cluster\" in docs/operate/kubernetes.md" $pod (join ", " $down)) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}

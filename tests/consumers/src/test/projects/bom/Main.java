@@ -3,7 +3,7 @@ import io.raftlock.test.*;
 
 public class Main {
     public static void main(String[] args) {
-        {{docs/testing.md#Without JUnit java}}
+        {{docs/develop/testing.md#Without JUnit java}}
     }
 
     static void work() {

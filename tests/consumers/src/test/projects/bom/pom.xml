@@ -3,7 +3,7 @@
   <groupId>com.example</groupId>
   <artifactId>bom</artifactId>
   <version>1</version>
-  {{docs/client.md#Using the BOM xml}}
+  {{docs/develop/client.md#Using the BOM xml}}
   <dependencies>
     <dependency>
       <groupId>io.raftlock</groupId>

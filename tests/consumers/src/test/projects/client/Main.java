@@ -5,8 +5,8 @@ import java.util.concurrent.*;
 
 public class Main {
     public static void main(String[] args) {
-        {{docs/client.md java}}
-        {{docs/client.md#Two ways to hold a lock java}}
+        {{docs/develop/client.md java}}
+        {{docs/develop/client.md#Two ways to hold a lock java}}
         maybe.orElseThrow().release();
         later.join().release();
         client.close();

@@ -4,6 +4,6 @@
   <artifactId>client</artifactId>
   <version>1</version>
   <dependencies>
-    {{docs/client.md xml}}
+    {{docs/develop/client.md xml}}
   </dependencies>
 </project>

@@ -1,1 +1,1 @@
-{{docs/embedded.md yaml}}
+{{docs/develop/embedded.md yaml}}

@@ -15,8 +15,8 @@
     </dependencies>
   </dependencyManagement>
   <dependencies>
-    {{docs/embedded.md xml}}
-    {{docs/spring-boot.md xml}}
+    {{docs/develop/embedded.md xml}}
+    {{docs/integrations/spring-boot.md xml}}
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 public class Main {
     public static void main(String[] args) throws InterruptedException {
         com.lmax.disruptor.RingBuffer.createSingleProducer(Object::new, 8);
-        {{docs/embedded.md java}}
+        {{docs/develop/embedded.md java}}
         client.lock("orders/42").run(() -> System.out.println("worked under the lock"));
         Thread.currentThread().join();
     }

@@ -4,7 +4,7 @@
   <artifactId>embedded</artifactId>
   <version>1</version>
   <dependencies>
-    {{docs/embedded.md xml}}
+    {{docs/develop/embedded.md xml}}
     <!-- The program's own, which the node must neither use nor hide. -->
     <dependency>
       <groupId>com.lmax</groupId>

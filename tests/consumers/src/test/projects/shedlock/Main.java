@@ -6,7 +6,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.annotation.*;
 import org.springframework.scheduling.annotation.*;
 
-{{docs/shedlock.md java}}
+{{docs/integrations/shedlock.md java}}
 
 public class Main {
     public static class Job {

@@ -16,7 +16,7 @@ public class Main {
     public static class Payments {
         @Autowired JdbcTemplate jdbc;
 
-        {{docs/spring-boot.md java}}
+        {{docs/integrations/spring-boot.md java}}
     }
 
     public static void main(String[] args) {

@@ -1,1 +1,1 @@
-{{docs/spring-boot.md yaml}}
+{{docs/integrations/spring-boot.md yaml}}

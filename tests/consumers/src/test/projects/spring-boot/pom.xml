@@ -15,7 +15,7 @@
     </dependencies>
   </dependencyManagement>
   <dependencies>
-    {{docs/spring-boot.md xml}}
+    {{docs/integrations/spring-boot.md xml}}
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-jdbc</artifactId>

@@ -11,7 +11,7 @@ public class Main {
         return RaftLockClient.builder().endpoints("lock-1.example:7401").build();
     }
 
-    {{docs/spring-integration.md java}}
+    {{docs/integrations/spring-integration.md java}}
 
     public static void main(String[] args) throws InterruptedException {
         try (var context = new AnnotationConfigApplicationContext(Main.class)) {

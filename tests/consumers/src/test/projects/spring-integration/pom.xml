@@ -4,6 +4,6 @@
   <artifactId>spring-integration</artifactId>
   <version>1</version>
   <dependencies>
-    {{docs/spring-integration.md xml}}
+    {{docs/integrations/spring-integration.md xml}}
   </dependencies>
 </project>

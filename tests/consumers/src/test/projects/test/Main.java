@@ -18,7 +18,7 @@ public class Main {
     }
 
     static
-    {{docs/testing.md java}}
+    {{docs/develop/testing.md java}}
 
     public static void main(String[] args) {
         var listener = new SummaryGeneratingListener();

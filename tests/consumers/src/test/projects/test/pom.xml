@@ -15,7 +15,7 @@
     </dependencies>
   </dependencyManagement>
   <dependencies>
-    {{docs/testing.md xml}}
+    {{docs/develop/testing.md xml}}
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>

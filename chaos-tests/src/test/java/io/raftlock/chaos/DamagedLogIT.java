@@ -73,7 +73,7 @@ class DamagedLogIT {
         assertThat(Files.readAllBytes(wal)).isEqualTo(before);
     }
 
-    /** As docs/runbook.md says under "Rebuild a node". */
+    /** As docs/operate/runbook.md says under "Rebuild a node". */
     private static void rebuild(ProcessCluster cluster, NodeProcess node) throws IOException {
         NodeProcess leader = cluster.awaitLeader(BOUND);
         long applied = leader.status().orElseThrow().appliedIndex();

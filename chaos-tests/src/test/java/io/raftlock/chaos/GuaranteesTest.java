@@ -96,7 +96,11 @@ class GuaranteesTest {
 
     private static Map<String, String> testSources() throws IOException {
         Map<String, String> sources = new TreeMap<>();
-        for (Path parent : List.of(SourceTree.root(), SourceTree.file("integrations"))) {
+        for (Path parent :
+                List.of(
+                        SourceTree.root(),
+                        SourceTree.file("integrations"),
+                        SourceTree.file("tests"))) {
             try (Stream<Path> modules = Files.list(parent)) {
                 for (Path module : modules.toList()) {
                     Path tests = module.resolve("src/test/java");

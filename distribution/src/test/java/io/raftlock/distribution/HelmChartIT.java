@@ -216,7 +216,8 @@ class HelmChartIT extends OnKubernetes {
         Manifests all = render("-f " + resource("all-values.yaml"));
 
         assertThat(all.get("PrometheusRule", "locks").path("spec"))
-                .isEqualTo(Manifests.YAML.readTree(SourceTree.file("monitoring/alerts.yml").toFile()));
+                .isEqualTo(
+                        Manifests.YAML.readTree(SourceTree.file("monitoring/alerts.yml").toFile()));
         assertThat(all.get("Certificate", "locks-user-ops").at("/spec/usages").toString())
                 .contains("client auth")
                 .doesNotContain("server auth");

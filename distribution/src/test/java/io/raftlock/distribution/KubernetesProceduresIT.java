@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the procedures of docs/kubernetes.md while a client holds a lock. */
+/** Runs the procedures of docs/operate/kubernetes.md while a client holds a lock. */
 @Tag("long")
 class KubernetesProceduresIT extends OnKubernetes {
     private static final String UIDS = " -o jsonpath='{.items[*].metadata.uid}'";
@@ -65,7 +65,8 @@ class KubernetesProceduresIT extends OnKubernetes {
 
     /** The same rollout opens the Redis port. */
     private void upgradeWhileAPodIsDown() throws IOException {
-        List<String> steps = Section.of("docs/kubernetes.md", "Upgrade an unhealthy cluster").blocks();
+        List<String> steps =
+                Section.of("docs/operate/kubernetes.md", "Upgrade an unhealthy cluster").blocks();
         String openRedis = UPGRADE + "--set redis.enabled=true,config.redis.max-ttl=5s";
         String healthy = "kubectl get pods raft-lock-1 raft-lock-2" + UIDS;
         String before = shell.run(healthy);

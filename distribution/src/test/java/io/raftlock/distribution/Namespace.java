@@ -25,7 +25,7 @@ final class Namespace implements AutoCloseable {
         this.folder = folder;
         archive = Unpacked.withLinkedJars(Files.createDirectory(folder.resolve("archive")));
         kubeconfig = api.createNamespace(name);
-        functions = Section.of("docs/kubernetes.md", "Procedures").script();
+        functions = Section.of("docs/operate/kubernetes.md", "Procedures").script();
         kubelet = new Kubelet(api, name, archive, folder);
     }
 

@@ -73,6 +73,6 @@ abstract class OnKubernetes {
     }
 
     static String procedure(String title) throws IOException {
-        return Section.of("docs/kubernetes.md", title).script();
+        return Section.of("docs/operate/kubernetes.md", title).script();
     }
 }

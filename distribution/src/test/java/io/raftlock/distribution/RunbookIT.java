@@ -41,9 +41,11 @@ class RunbookIT {
 
         String output =
                 run(
-                        Section.of("docs/install.md", "Start a trial cluster").script()
-                                + Section.of("docs/install.md", "Acquire a lock").script()
-                                + Section.of("docs/install.md", "Release the lock of a hung job")
+                        Section.of("docs/operate/install.md", "Start a trial cluster").script()
+                                + Section.of("docs/operate/install.md", "Acquire a lock").script()
+                                + Section.of(
+                                                "docs/operate/install.md",
+                                                "Release the lock of a hung job")
                                         .script());
 
         assertThat(output)
@@ -70,20 +72,31 @@ class RunbookIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"docs/members.md", "docs/backup.md", "docs/runbook.md"})
+    @ValueSource(
+            strings = {
+                "docs/operate/members.md",
+                "docs/operate/backup.md",
+                "docs/operate/runbook.md"
+            })
     void aPageCanBeFollowedFromTopToBottom(String page) throws IOException {
         follow(Section.of(page));
     }
 
     @Test
     void allNodesCanBeRestartedAndReset() throws IOException {
-        follow(List.of(Section.of("docs/upgrade.md", "Restart all nodes")));
+        follow(List.of(Section.of("docs/operate/upgrade.md", "Restart all nodes")));
         reset();
     }
 
     @ParameterizedTest
     @Tag("long")
-    @ValueSource(strings = {"docs/upgrade.md", "docs/members.md", "docs/backup.md", "docs/runbook.md"})
+    @ValueSource(
+            strings = {
+                "docs/operate/upgrade.md",
+                "docs/operate/members.md",
+                "docs/operate/backup.md",
+                "docs/operate/runbook.md"
+            })
     void aPageCanBeFollowedFromTopToBottomAndUndone(String page) throws IOException {
         follow(Section.of(page));
         reset();
@@ -101,7 +114,7 @@ class RunbookIT {
     }
 
     private void reset() throws IOException {
-        Section reset = Section.of("docs/install.md", "Stop or reset the trial cluster");
+        Section reset = Section.of("docs/operate/install.md", "Stop or reset the trial cluster");
         run(reset.script());
         assertAllAnswer(3, reset);
     }

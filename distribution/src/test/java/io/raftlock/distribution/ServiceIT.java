@@ -16,7 +16,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Installs the service as docs/install.md says, on a machine that is thrown away: see machine.sh.
+ * Installs the service as docs/operate/install.md says, on a machine that is thrown away: see
+ * machine.sh.
  */
 class ServiceIT {
     private static final List<String> NAMESPACES =
@@ -59,7 +60,7 @@ class ServiceIT {
                 onMachine(
                         INSTALL
                                 + "secret=long-enough\n"
-                                + Section.of("docs/install.md", "As a service").script()
+                                + Section.of("docs/operate/install.md", "As a service").script()
                                 + """
                 timeout 60 sh -c 'until grep "the log level is debug" /run/n1.log; do sleep 0.2; done'
                 """
@@ -101,7 +102,7 @@ class ServiceIT {
     void theUnitIsValidAndGivesUpOnlyOnARemovedNode() throws IOException {
         String output =
                 onMachine(
-                        Section.of("docs/install.md", "Without the Debian package").script()
+                        Section.of("docs/operate/install.md", "Without the Debian package").script()
                                 + """
                 unit=/etc/systemd/system/raft-lock.service
                 systemd-analyze verify $unit 2>&1 | sed -n /raft-lock/p | diff /dev/null -

@@ -127,8 +127,8 @@ public final class EmbeddedNode implements AutoCloseable {
         }
 
         /**
-         * Sets any other configuration key listed in {@code docs/configuration.md}, such as {@code
-         * session.min-ttl}.
+         * Sets any other configuration key listed in {@code docs/operate/configuration.md}, such as
+         * {@code session.min-ttl}.
          */
         public Builder option(String key, String value) {
             options.put(

@@ -52,7 +52,7 @@ final class DataMarker {
             LOG.warn(
                     "the data in {} has vanished since the service was started, so the node acts as"
                             + " if \"bootstrap\" were false: bring the data back, or see"
-                            + " docs/runbook.md; to bootstrap a new cluster anyway, delete {} and"
+                            + " docs/operate/runbook.md; to bootstrap a new cluster anyway, delete {} and"
                             + " restart the node",
                     dataDir,
                     file);

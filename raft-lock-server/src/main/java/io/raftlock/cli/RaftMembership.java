@@ -101,7 +101,7 @@ record RaftMembership(
             boolean isIdInUse =
                     replicated.filter(members -> members.ids().contains(node.name())).isPresent();
             if (isIdInUse && addressesInLeaderLog.isEmpty()) {
-                return "%s has moved, and \"members update\" needs a leader: start the other members, or if most have moved, use \"raft-lock recover\" (docs/runbook.md)"
+                return "%s has moved, and \"members update\" needs a leader: start the other members, or if most have moved, use \"raft-lock recover\" (docs/operate/runbook.md)"
                         .formatted(node.label());
             }
             return "%s is waiting to be added: raft-lock members %s %s --raft %s --client %s"

@@ -85,7 +85,7 @@ record Redundancy(StatusReport previousReport, StatusReport currentReport) {
     private Optional<String> whyNotCounted(NodeAnswer node) {
         if (hasLostData(node)) {
             return Optional.of(
-                    "has lost its files (see \"Files were deleted\" in docs/runbook.md)");
+                    "has lost its files (see \"Files were deleted\" in docs/operate/runbook.md)");
         }
         if (!isMember(node)) {
             return Optional.of("is not a member");

@@ -87,7 +87,7 @@ final class StatusCommand implements Callable<Integer> {
 
     /** Warns on standard error, because scripts parse standard output. */
     private void warn(String node, String warning) {
-        output.err().printf("insecure: %s %s: see docs/security.md%n", node, warning);
+        output.err().printf("insecure: %s %s: see docs/operate/security.md%n", node, warning);
     }
 
     private void warnOfExpiry(String node, Response.Certificates certificates) {

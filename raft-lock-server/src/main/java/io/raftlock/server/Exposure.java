@@ -68,7 +68,9 @@ final class Exposure implements AutoCloseable {
      */
     void warn() {
         config.exposure()
-                .ifPresent(exposure -> logWarning(exposure, "require \"tls\" (docs/security.md)"));
+                .ifPresent(
+                        exposure ->
+                                logWarning(exposure, "require \"tls\" (docs/operate/security.md)"));
         if (config.needsProtection()) {
             scheduler.scheduleWithFixedDelay(
                     this::checkAuthenticationOnceCaughtUp, 1, 1, TimeUnit.SECONDS);
@@ -81,7 +83,8 @@ final class Exposure implements AutoCloseable {
                     .ifPresent(
                             exposure ->
                                     logWarning(
-                                            exposure, "give each client a user (docs/access.md)"));
+                                            exposure,
+                                            "give each client a user (docs/operate/access.md)"));
             close();
         }
     }

@@ -117,7 +117,7 @@ class ExposureTest {
             Await.until("both warnings", Patience.LONG, () -> log.lines().size() == 2);
             assertThat(log.lines().get(0))
                     .contains("without TLS", "insecure: true", "from version 1.0 on");
-            assertThat(log.lines().get(1)).contains("has no users", "docs/access.md");
+            assertThat(log.lines().get(1)).contains("has no users", "docs/operate/access.md");
         }
     }
 }

@@ -63,9 +63,9 @@ public final class Nginx implements AutoCloseable {
         return new Nginx(folder, port, BALANCER.formatted(servers, port));
     }
 
-    /** Starts a proxy for one node, with the settings of docs/http-api.md. */
+    /** Starts a proxy for one node, with the settings of docs/develop/http-api.md. */
     public static Nginx asDocumented(Path folder, int port, String nodeUrl) throws IOException {
-        String page = Files.readString(SourceTree.file("docs/http-api.md"));
+        String page = Files.readString(SourceTree.file("docs/develop/http-api.md"));
         int start = page.indexOf("upstream raft_lock");
         String settings =
                 page.substring(start, page.indexOf("```", start))

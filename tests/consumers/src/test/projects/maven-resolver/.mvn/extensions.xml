@@ -1,1 +1,1 @@
-{{docs/maven-resolver.md xml}}
+{{docs/integrations/maven-resolver.md xml}}

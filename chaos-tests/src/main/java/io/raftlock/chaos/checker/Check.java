@@ -10,7 +10,7 @@ public abstract class Check {
     private final String unit;
 
     /**
-     * @param invariant its number in {@code docs/chaos-checks.md}
+     * @param invariant its number in {@code docs/internals/chaos-checks.md}
      * @param title a few words
      * @param description what must hold, in one line
      * @param unit what the check examines, in the plural

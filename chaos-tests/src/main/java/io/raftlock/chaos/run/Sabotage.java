@@ -171,7 +171,8 @@ public final class Sabotage {
                                             "return obstacle;",
                                             "return \"\";"))));
 
-    static final String DEFAULT_SOURCES = SourceTree.file("raft-lock-server/src/main/java").toString();
+    static final String DEFAULT_SOURCES =
+            SourceTree.file("raft-lock-server/src/main/java").toString();
 
     private Sabotage() {}
 

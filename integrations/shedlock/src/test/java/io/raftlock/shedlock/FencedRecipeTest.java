@@ -31,7 +31,9 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 
-/** The recipe of docs/shedlock.md, with a job that is paused past its lockAtMostFor. */
+/**
+ * The recipe of docs/integrations/shedlock.md, with a job that is paused past its lockAtMostFor.
+ */
 class FencedRecipeTest {
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final Duration SHORT = Duration.ofSeconds(1);
@@ -136,7 +138,7 @@ class FencedRecipeTest {
 
     @Test
     void thePageHasThisRecipe() throws IOException {
-        String page = Files.readString(SourceTree.file("docs/shedlock.md"));
+        String page = Files.readString(SourceTree.file("docs/integrations/shedlock.md"));
         String recipe = page.split("## Protecting data", 2)[1].split("```(java)?", 3)[1];
         String code =
                 Files.readString(

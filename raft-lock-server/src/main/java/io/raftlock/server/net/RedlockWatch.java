@@ -70,7 +70,7 @@ final class RedlockWatch {
         String host = hostOf(current);
         if (host.equals(hostOf(earlier)) && warnings.tryAcquire(current.atNanos())) {
             LOG.warn(
-                    "Redis port: {} sent the key \"{}\" with one value through several nodes. If that is Redlock, it will never get the lock, because the nodes are one store: give it a single client that uses the nodes as Sentinels (see docs/redis.md)",
+                    "Redis port: {} sent the key \"{}\" with one value through several nodes. If that is Redlock, it will never get the lock, because the nodes are one store: give it a single client that uses the nodes as Sentinels (see docs/integrations/redis.md)",
                     OneLine.of(host),
                     OneLine.of(name.value()));
         }

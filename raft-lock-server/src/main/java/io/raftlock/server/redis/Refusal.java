@@ -34,7 +34,7 @@ class Refusal extends RuntimeException {
      */
     static Refusal notALockCommand(String command) {
         return new Refusal(
-                "ERR unknown command '%s': raft-lock serves locks and is not a cache; docs/redis.md lists its commands; %s"
+                "ERR unknown command '%s': raft-lock serves locks and is not a cache; docs/integrations/redis.md lists its commands; %s"
                         .formatted(Words.excerpt(command), OTHER_KINDS));
     }
 

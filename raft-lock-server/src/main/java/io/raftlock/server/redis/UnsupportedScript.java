@@ -16,7 +16,7 @@ final class UnsupportedScript extends Refusal {
                         + "unsupported script: it "
                         + why
                         + "; raft-lock runs only scripts that acquire, compare, extend or delete locks"
-                        + " (see docs/redis.md); "
+                        + " (see docs/integrations/redis.md); "
                         + OTHER_KINDS);
     }
 }

@@ -24,6 +24,6 @@ public record CertificateStatus(Validity node, Validity ca, boolean isRenewalRef
 
     /** Adds what to do to one of the {@link #expiryWarnings}. */
     public static String withRemedy(String warning) {
-        return warning + ": renew it (docs/security.md)";
+        return warning + ": renew it (docs/operate/security.md)";
     }
 }

@@ -108,7 +108,8 @@ class ExamplesTest {
     @Test
     void theCommandsOfTheManualTakeALock() throws IOException {
         assumeInstalled("lock.sh");
-        String block = Files.readString(SourceTree.file("docs/http-api.md")).split("```(sh)?")[1];
+        String block =
+                Files.readString(SourceTree.file("docs/develop/http-api.md")).split("```(sh)?")[1];
         String commands = block.replaceAll("http://[^/]+", cluster.url(0));
 
         Programs.Result result = run("sh", "-ec", commands);

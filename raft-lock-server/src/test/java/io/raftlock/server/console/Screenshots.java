@@ -31,7 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Takes the pictures of docs/console.md. Only scripts/screenshots runs it. */
+/** Takes the pictures of docs/operate/console.md. Only scripts/screenshots runs it. */
 class Screenshots {
     private static final Path IMAGES = SourceTree.file("docs/images");
     private static final Duration LOAD = Duration.ofSeconds(Long.getLong("load.seconds", 60));

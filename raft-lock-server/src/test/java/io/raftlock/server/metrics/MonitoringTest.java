@@ -145,7 +145,7 @@ class MonitoringTest {
 
     @Test
     void theManualHasEachMetricAndAlert() throws IOException {
-        assertThat(Files.readString(SourceTree.file("docs/monitoring.md")))
+        assertThat(Files.readString(SourceTree.file("docs/operate/monitoring.md")))
                 .contains(
                         scrape().lines()
                                 .filter(line -> line.startsWith("# TYPE raftlock"))

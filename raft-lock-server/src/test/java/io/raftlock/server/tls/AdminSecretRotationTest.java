@@ -20,7 +20,7 @@ import java.util.Optional;
 
 import javax.net.ssl.SSLContext;
 
-/** The procedure "Rotate the admin-secret" of docs/access.md. */
+/** The procedure "Rotate the admin-secret" of docs/operate/access.md. */
 class AdminSecretRotationTest {
     private static final String NEW_SECRET = "another one for tests";
 

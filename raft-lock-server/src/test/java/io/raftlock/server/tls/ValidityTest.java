@@ -47,7 +47,7 @@ class ValidityTest {
             }
 
             String line =
-                    "the node's certificate %s at 2030-01-11T00:00:00Z: renew it (docs/security.md)";
+                    "the node's certificate %s at 2030-01-11T00:00:00Z: renew it (docs/operate/security.md)";
             assertThat(log.lines())
                     .containsExactly(
                             line.formatted("expires"),

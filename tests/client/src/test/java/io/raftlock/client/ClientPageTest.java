@@ -286,12 +286,12 @@ class ClientPageTest extends ThreadedClient {
     /** The consumer tests and {@link FencingRecipesTest} run the examples above these headings. */
     @ParameterizedTest
     @CsvSource({
-        "docs/client.md, ## Asynchronous code",
-        "docs/client-failures.md, ## Fail fast during an outage",
-        "docs/client-tuning.md, ## Async release",
-        "docs/fencing.md, ## Commit before you release",
-        "docs/leader-election.md, ## Start and stop work with a listener",
-        "docs/lock-types.md, ## Lock sets"
+        "docs/develop/client.md, ## Asynchronous code",
+        "docs/develop/client-failures.md, ## Fail fast during an outage",
+        "docs/develop/client-tuning.md, ## Async release",
+        "docs/develop/fencing.md, ## Commit before you release",
+        "docs/develop/leader-election.md, ## Start and stop work with a listener",
+        "docs/develop/lock-types.md, ## Lock sets"
     })
     void theExamplesOfAPageAreTested(String name, String firstHeading) throws IOException {
         String code = codeOf(Files.readString(THIS_FILE)) + codeOf(Files.readString(REACTOR));

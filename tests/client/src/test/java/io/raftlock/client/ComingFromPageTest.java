@@ -18,9 +18,12 @@ import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The calls of this client that docs/coming-from.md has beside those of other lock services. */
+/**
+ * The calls of this client that docs/integrations/coming-from.md has beside those of other lock
+ * services.
+ */
 class ComingFromPageTest extends ThreadedClient {
-    private static final Path PAGE = SourceTree.file("docs/coming-from.md");
+    private static final Path PAGE = SourceTree.file("docs/integrations/coming-from.md");
     private static final Path THIS_FILE =
             Path.of("src/test/java/io/raftlock/client/ComingFromPageTest.java");
 

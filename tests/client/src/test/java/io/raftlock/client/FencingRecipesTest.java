@@ -31,9 +31,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /**
- * The fencing recipes of the README and docs/fencing.md, as they stand there. Two holders deposit
- * 50 and 7 on a balance of 100. The first loses its lock after its read, and writes when the second
- * has read or is kept from reading.
+ * The fencing recipes of the README and docs/develop/fencing.md, as they stand there. Two holders
+ * deposit 50 and 7 on a balance of 100. The first loses its lock after its read, and writes when
+ * the second has read or is kept from reading.
  */
 class FencingRecipesTest extends ThreadedClient {
     private static final Path THIS_FILE =
@@ -303,7 +303,7 @@ class FencingRecipesTest extends ThreadedClient {
     }
 
     private static String guardsSection() throws IOException {
-        String page = Files.readString(SourceTree.file("docs/fencing.md"));
+        String page = Files.readString(SourceTree.file("docs/develop/fencing.md"));
         return page.substring(0, page.indexOf("\n## Commit before you release"));
     }
 

@@ -24,10 +24,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The table guard of docs/fencing.md with real grants. {@link FencingRecipesTest} runs the recipes.
+ * The table guard of docs/develop/fencing.md with real grants. {@link FencingRecipesTest} runs the
+ * recipes.
  */
 class GuardDocTest extends ThreadedClient {
-    private static final Path PAGE = SourceTree.file("docs/fencing.md");
+    private static final Path PAGE = SourceTree.file("docs/develop/fencing.md");
     private static final Pattern CREATE = Pattern.compile("`(CREATE TABLE [^`]+)`");
 
     private final DriverManagerDataSource dataSource =

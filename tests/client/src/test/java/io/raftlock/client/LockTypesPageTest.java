@@ -17,9 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The one-line examples in the table of docs/lock-types.md, exactly as they appear there. */
+/**
+ * The one-line examples in the table of docs/develop/lock-types.md, exactly as they appear there.
+ */
 class LockTypesPageTest extends ThreadedClient {
-    private static final Path PAGE = SourceTree.file("docs/lock-types.md");
+    private static final Path PAGE = SourceTree.file("docs/develop/lock-types.md");
     private static final Path THIS_FILE =
             Path.of("src/test/java/io/raftlock/client/LockTypesPageTest.java");
     private static final Pattern LINE =

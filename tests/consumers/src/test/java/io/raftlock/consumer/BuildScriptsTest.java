@@ -36,8 +36,8 @@ class BuildScriptsTest {
         run(
                 """
                 cp -r "$CHECKOUT/scripts" .
-                mkdir -p bin {raft-lock-client,raft-lock-server,engine-queues}/src/main
-                touch -d 2020-01-01 {.,raft-lock-client,raft-lock-server,engine-queues}/pom.xml */src/main
+                mkdir -p bin {raft-lock-client,raft-lock-server,raft-lock-engine-queues}/src/main
+                touch -d 2020-01-01 {.,raft-lock-client,raft-lock-server,raft-lock-engine-queues}/pom.xml */src/main
                 """);
     }
 
@@ -126,11 +126,11 @@ class BuildScriptsTest {
                 """
                 cp "$CHECKOUT/pom.xml" .
                 cp -r "$CHECKOUT/.mvn" .
-                cp -r "$CHECKOUT"/engine-queues/{pom.xml,src} engine-queues
+                cp -r "$CHECKOUT"/raft-lock-engine-queues/{pom.xml,src} raft-lock-engine-queues
                 for option in -Dquick -Dmaven.jar.forceCreation; do
-                    mvn -B -q -f engine-queues -Dquick -Dmaven.test.skip $option package
+                    mvn -B -q -f raft-lock-engine-queues -Dquick -Dmaven.test.skip $option package
                 done
-                "$JAVA_HOME/bin/jar" tf engine-queues/target/quick/raft-lock-*.jar
+                "$JAVA_HOME/bin/jar" tf raft-lock-engine-queues/target/quick/raft-lock-*.jar
                 """;
         assertThat(run(script)).contains("com/alipay/sofa/jraft/Node.class");
     }

@@ -188,8 +188,9 @@ class ConsumersIT {
         }
         programs.forEach(instance -> Projects.awaitOutput(instance, "worked under the lock"));
         String replace =
-                projects.fillIn("{{docs/embedded.md#Replace a node that has lost its data sh}}");
-        String check = projects.fillIn("{{docs/embedded.md#Check the new node sh}}");
+                projects.fillIn(
+                        "{{docs/develop/embedded.md#Replace a node that has lost its data sh}}");
+        String check = projects.fillIn("{{docs/develop/embedded.md#Check the new node sh}}");
         ServerProcess n2 = programs.get(1);
         // The other instances may have got their lock before n2 had joined.
         runInShell(check);
@@ -299,13 +300,13 @@ class ConsumersIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "docs/client.md",
-                "docs/client.md#Using the BOM",
-                "docs/embedded.md",
-                "docs/shedlock.md",
-                "docs/spring-boot.md",
-                "docs/spring-integration.md",
-                "docs/testing.md"
+                "docs/develop/client.md",
+                "docs/develop/client.md#Using the BOM",
+                "docs/develop/embedded.md",
+                "docs/integrations/shedlock.md",
+                "docs/integrations/spring-boot.md",
+                "docs/integrations/spring-integration.md",
+                "docs/develop/testing.md"
             })
     void theGradleSnippetNamesTheSameArtifactAsTheMavenOne(String page) {
         List<String> coordinates =
@@ -319,7 +320,7 @@ class ConsumersIT {
     @Test
     void theReadmeHasTheSameDependencyAsTheClientPage() {
         assertThat(Checkout.codeBlock("README.md", "xml"))
-                .isEqualTo(Checkout.codeBlock("docs/client.md", "xml"));
+                .isEqualTo(Checkout.codeBlock("docs/develop/client.md", "xml"));
     }
 
     /** Returns a program that will run in a folder of its own, and be stopped after the test. */

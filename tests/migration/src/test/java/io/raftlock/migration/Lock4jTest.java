@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 
-/** The executor of docs/coming-from.md, behind lock4j's own template. */
+/** The executor of docs/integrations/coming-from.md, behind lock4j's own template. */
 class Lock4jTest {
     @AutoClose private final InMemoryCluster cluster = new InMemoryCluster();
     private final RaftLockClient own = cluster.newClient();

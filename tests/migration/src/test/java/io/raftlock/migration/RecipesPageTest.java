@@ -15,12 +15,12 @@ import java.nio.file.Path;
 class RecipesPageTest {
     @ParameterizedTest
     @CsvSource({
-        "docs/switching.md, LockStage",
-        "docs/switching.md, SwitchingLocks",
-        "docs/switching.md, SwitchingKeys",
-        "docs/switching.md, BothLockProviders",
-        "docs/redisson.md, RedissonTokens",
-        "docs/coming-from.md, RaftLockExecutor"
+        "docs/integrations/switching.md, LockStage",
+        "docs/integrations/switching.md, SwitchingLocks",
+        "docs/integrations/switching.md, SwitchingKeys",
+        "docs/integrations/switching.md, BothLockProviders",
+        "docs/integrations/redisson.md, RedissonTokens",
+        "docs/integrations/coming-from.md, RaftLockExecutor"
     })
     void thePageHasTheTestedCode(String page, String type) throws IOException {
         String source =

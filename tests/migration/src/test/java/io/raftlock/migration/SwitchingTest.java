@@ -46,7 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The procedure of docs/switching.md, with real Redis and a real node. */
+/** The procedure of docs/integrations/switching.md, with real Redis and a real node. */
 @Tag("slow")
 class SwitchingTest {
     private static final Duration BOUND = Duration.ofMinutes(2);

@@ -20,7 +20,7 @@ final class StarterInitializer
                     "The raft-lock starter requires Spring Boot 3.2 or later, but this application has %s."
                             .formatted(BootVersion.current()),
                     "Upgrade Spring Boot, or replace the starter with io.raftlock:raft-lock-client and"
-                            + " @Locked with client.lock(name).run(...); see docs/client.md.");
+                            + " @Locked with client.lock(name).run(...); see docs/develop/client.md.");
         }
         context.addApplicationListener(new UnconfiguredContexts());
     }

@@ -124,7 +124,9 @@ class AotHintsTest {
         Pattern lookup = Pattern.compile("isPresent\\(\\s*\"([^\"]+)\"");
         List<String> names = new ArrayList<>(List.of(MyBatisSessions.HOLDER));
         try (Stream<Path> files =
-                Files.list(SourceTree.file("integrations/spring-boot/src/main/java/io/raftlock/spring/boot"))) {
+                Files.list(
+                        SourceTree.file(
+                                "integrations/spring-boot/src/main/java/io/raftlock/spring/boot"))) {
             for (Path file : files.toList()) {
                 lookup.matcher(Files.readString(file))
                         .results()

@@ -80,7 +80,7 @@ class MyBatisTest {
         }
     }
 
-    /** The recipe of docs/spring-transactions.md. */
+    /** The recipe of docs/integrations/spring-transactions.md. */
     static class Bank {
         private final ColumnGuard accounts = new ColumnGuard("account", "id", "fence");
         private final JdbcTemplate jdbc = new JdbcTemplate(DATABASE);

@@ -33,14 +33,18 @@ import java.util.concurrent.Semaphore;
 
 import javax.sql.DataSource;
 
-/** The locked method of docs/spring-boot.md, with a holder that loses its lock after its read. */
+/**
+ * The locked method of docs/integrations/spring-boot.md, with a holder that loses its lock after
+ * its read.
+ */
 @SpringBootTest
 class PausedHolderTest {
     private static final Duration BOUND = Duration.ofMinutes(1);
     private static final TestCluster CLUSTER = new TestCluster();
-    private static final Path PAGE = SourceTree.file("docs/spring-boot.md");
+    private static final Path PAGE = SourceTree.file("docs/integrations/spring-boot.md");
     private static final Path THIS_FILE =
-            SourceTree.file("integrations/spring-boot/src/test/java/io/raftlock/spring/boot/PausedHolderTest.java");
+            SourceTree.file(
+                    "integrations/spring-boot/src/test/java/io/raftlock/spring/boot/PausedHolderTest.java");
 
     @Autowired private Payments payments;
     @Autowired private PausingJdbc jdbc;

@@ -78,7 +78,8 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
- * The methods of docs/spring-transactions.md and the other guards, in a web application with JPA.
+ * The methods of docs/integrations/spring-transactions.md and the other guards, in a web
+ * application with JPA.
  */
 @DirtiesContext
 @SpringBootTest(
@@ -93,7 +94,7 @@ import javax.sql.DataSource;
 @Timeout(180)
 class TransactionRecipesTest {
     private static final Duration BOUND = Duration.ofMinutes(2);
-    private static final Path PAGE = SourceTree.file("docs/spring-transactions.md");
+    private static final Path PAGE = SourceTree.file("docs/integrations/spring-transactions.md");
     private static final Path TESTS =
             SourceTree.file("integrations/spring-boot/src/test/java/io/raftlock/spring/boot");
 

@@ -186,7 +186,8 @@ class UnknownPropertiesTest {
     void everyPropertyThatAnIdeOffersIsKnown(CapturedOutput output) throws IOException {
         String metadata =
                 Files.readString(
-                        SourceTree.file("integrations/spring-boot/target/classes/META-INF/spring-configuration-metadata.json"));
+                        SourceTree.file(
+                                "integrations/spring-boot/target/classes/META-INF/spring-configuration-metadata.json"));
         Map<String, String> offered = new HashMap<>();
         Pattern.compile("\"name\": \"(raft-lock\\.[^\"]+)\"")
                 .matcher(metadata)

@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 
 /**
- * The recipe of docs/spring-integration.md, with a holder that is paused until its session is gone.
+ * The recipe of docs/integrations/spring-integration.md, with a holder that is paused until its
+ * session is gone.
  */
 class FencedRecipeTest {
     private static final Duration LONG = Duration.ofMinutes(2);
@@ -113,11 +114,12 @@ class FencedRecipeTest {
 
     @Test
     void thePageHasThisRecipe() throws IOException {
-        String page = Files.readString(SourceTree.file("docs/spring-integration.md"));
+        String page = Files.readString(SourceTree.file("docs/integrations/spring-integration.md"));
         String recipe = page.split("## Protecting data", 2)[1].split("```(java)?", 3)[1];
         String code =
                 Files.readString(
-                        SourceTree.file("integrations/spring-integration/src/test/java/io/raftlock/spring/integration/FencedRecipeTest.java"));
+                        SourceTree.file(
+                                "integrations/spring-integration/src/test/java/io/raftlock/spring/integration/FencedRecipeTest.java"));
         assertThat(code.replaceAll("\\s", "")).contains(recipe.replaceAll("\\s", ""));
     }
 }

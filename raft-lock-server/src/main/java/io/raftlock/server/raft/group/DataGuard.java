@@ -108,7 +108,7 @@ final class DataGuard implements FatalHandler {
         String message =
                 ("node %s has lost %s, and no longer votes or stores entries: if the cluster has no"
                                 + " leader, run \"raft-lock backup\" before you stop any node (see \"Files"
-                                + " were deleted\" in docs/runbook.md)")
+                                + " were deleted\" in docs/operate/runbook.md)")
                         .formatted(nodeId, file);
         if (loss.compareAndSet(null, new Loss(message, System.nanoTime()))) {
             LOG.error(message);

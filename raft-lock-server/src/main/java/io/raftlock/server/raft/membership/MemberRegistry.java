@@ -352,7 +352,7 @@ public final class MemberRegistry implements Introductions {
         return memberRecord == null
                 ? "node %s was removed from the cluster: stop it".formatted(id)
                 : ("node %s has returned with a different disk, and has lost what it acknowledged:"
-                                + " restore its data directory, or replace it (docs/runbook.md, \"A"
+                                + " restore its data directory, or replace it (docs/operate/runbook.md, \"A"
                                 + " disk is lost\")")
                         .formatted(id);
     }

@@ -48,7 +48,7 @@ public final class StartErrors {
                                 + " without its data it would endanger locks that are held. If"
                                 + " \"data-dir\" is wrong or a disk is not mounted, correct that; if the"
                                 + " disk is lost, run \"raft-lock members replace %s\" and start the node"
-                                + " again (docs/runbook.md, \"A disk is lost\")")
+                                + " again (docs/operate/runbook.md, \"A disk is lost\")")
                         .formatted(
                                 settings.nodeId(),
                                 settings.storage().directory(),
@@ -67,7 +67,7 @@ public final class StartErrors {
                 ("\"members\" has node %s at %s, but its cluster has it at %s: restore that address,"
                                 + " or tell the cluster with \"raft-lock members update %s --raft %s\", and"
                                 + " start the node again; if a majority of the nodes has moved, there is no"
-                                + " leader to tell, so use \"raft-lock recover\" (docs/runbook.md, \"All"
+                                + " leader to tell, so use \"raft-lock recover\" (docs/operate/runbook.md, \"All"
                                 + " addresses have changed\")")
                         .formatted(id, configuredAddress, recordedAddress, id, configuredAddress));
     }

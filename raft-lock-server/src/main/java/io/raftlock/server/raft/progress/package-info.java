@@ -1,4 +1,4 @@
-/** Stall detection, and the rule for who should lead. See docs/design-raft.md. */
+/** Stall detection, and the rule for who should lead. See docs/internals/design-raft.md. */
 @NullMarked
 package io.raftlock.server.raft.progress;
 

@@ -26,7 +26,7 @@ public final class DataDirectory implements AutoCloseable {
     public static final String REBUILD =
             "if the other nodes have a leader, move the data directory aside and run \"raft-lock"
                     + " members replace\", otherwise use \"raft-lock recover\" (see \"Rebuild a node\""
-                    + " in docs/runbook.md)";
+                    + " in docs/operate/runbook.md)";
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 

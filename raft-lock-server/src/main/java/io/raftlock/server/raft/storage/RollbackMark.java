@@ -22,7 +22,7 @@ public final class RollbackMark {
         message =
                 ("node %1$s has lost log entries that it had acknowledged, so its disk was rolled back or ignores fsync:"
                                 + " empty its data directory, run \"raft-lock members replace %1$s\", and start it again"
-                                + " (see \"A disk was rolled back\" in docs/runbook.md)")
+                                + " (see \"A disk was rolled back\" in docs/operate/runbook.md)")
                         .formatted(nodeId);
     }
 

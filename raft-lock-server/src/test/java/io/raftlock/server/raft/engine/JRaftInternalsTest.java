@@ -76,7 +76,9 @@ class JRaftInternalsTest {
         }
     }
 
-    /** The module engine-queues gives a thread of its own to the queue with this strategy. */
+    /**
+     * The module raft-lock-engine-queues gives a thread of its own to the queue with this strategy.
+     */
     @Test
     void onlyTheQueueOfTheLogWaitsWithATimeout() throws IOException {
         String strategy = "/disruptor/TimeoutBlockingWaitStrategy";
