@@ -83,7 +83,7 @@
     <module.name>io.raftlock</module.name>
     <netty.version>4.1.142.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <!-- What only the owner knows, and Maven Central demands: see "Releases" in CONTRIBUTING.md. -->
+    <!-- What only the owner knows, and Maven Central demands: see docs/internals/releases.md. -->
     <owner.email/>
     <owner.name/>
     <picocli.version>4.7.7</picocli.version>
