@@ -54,12 +54,10 @@
     <!-- For its copy of ASM. The version that AssertJ brings. -->
     <byte-buddy.version>1.18.3</byte-buddy.version>
     <error-prone.version>2.42.0</error-prone.version>
-    <!-- In the tests of embedded nodes, the version that the program has. -->
-    <foreign-netty.version>4.2.20.Final</foreign-netty.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <h2.version>2.3.232</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.21.10</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jacoco.skip>true</jacoco.skip>
     <javax-inject.version>1</javax-inject.version>
     <jctools.version>4.0.7</jctools.version>
@@ -69,7 +67,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
     <kubernetes-model.version>7.4.0</kubernetes-model.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <mariadb-client.version>3.5.11</mariadb-client.version>
     <maven.compiler.release>17</maven.compiler.release>
     <!-- True in modules that are not published. -->
@@ -78,10 +76,12 @@
     <maven3.version>3.9.11</maven3.version>
     <maven4.version>4.0.0-rc-5</maven4.version>
     <metrics.version>4.2.40</metrics.version>
-    <micrometer.version>1.17.4</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- The Automatic-Module-Name. Published modules set their own. -->
     <module.name>io.raftlock</module.name>
-    <netty.version>4.1.142.Final</netty.version>
+    <!-- What the client's pom names. Both the client and the node must work with it. -->
+    <netty-oldest.version>4.1.142.Final</netty-oldest.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <!-- What only the owner knows, and Maven Central demands: see docs/internals/releases.md. -->
     <owner.email/>
@@ -91,8 +91,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <postgresql.version>42.7.15</postgresql.version>
     <!-- The engine works with protobuf 3 only: 4.x has no EnumOutter methods that it calls. -->
-    <!-- 3.25.9 prints a warning for each message class of the engine, whose generated code is older than 21.7. -->
-    <protobuf.version>3.25.5</protobuf.version>
+    <protobuf.version>3.25.9</protobuf.version>
     <!-- The sources whose public types get Javadoc. -->
     <public.api>**/*.java</public.api>
     <reactor.version>3.6.18</reactor.version>

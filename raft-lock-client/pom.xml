@@ -11,6 +11,7 @@
   <description>The client library and the client protocol.</description>
   <properties>
     <module.name>io.raftlock.client</module.name>
+    <netty.version>${netty-oldest.version}</netty.version>
     <public.api>io/raftlock/client/*.java, io/raftlock/client/guard/*.java, io/raftlock/protocol/SessionId.java</public.api>
     <test.forks>2</test.forks>
   </properties>

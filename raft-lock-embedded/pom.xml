@@ -128,8 +128,8 @@
               <outputDirectory>${node.directory}</outputDirectory>
               <includeScope>compile</includeScope>
               <excludeGroupIds>io.raftlock,org.jspecify,org.slf4j</excludeGroupIds>
-              <!-- For metrics in another form than text. -->
-              <excludeArtifactIds>prometheus-metrics-exposition-formats</excludeArtifactIds>
+              <!-- Codecs that the node does not use, and metrics in another form than text. -->
+              <excludeArtifactIds>netty-codec-compression,netty-codec-marshalling,netty-codec-protobuf,prometheus-metrics-exposition-formats</excludeArtifactIds>
               <!-- RocksDB's native libraries for machines that programs seldom run on are 50 MB. -->
               <excludes>META-INF/maven/**,META-INF/native-image/**,META-INF/versions/**,META-INF/*.*,META-INF/LICENSE,META-INF/NOTICE,LICENSE,*.proto,**/module-info.class,*linux32*,*ppc64le*,*riscv64*,*s390x*</excludes>
             </configuration>
@@ -191,37 +191,37 @@
                 <artifactItem>
                   <groupId>io.netty</groupId>
                   <artifactId>netty-buffer</artifactId>
-                  <version>${foreign-netty.version}</version>
+                  <version>${netty-oldest.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.netty</groupId>
-                  <artifactId>netty-codec-base</artifactId>
-                  <version>${foreign-netty.version}</version>
+                  <artifactId>netty-codec</artifactId>
+                  <version>${netty-oldest.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.netty</groupId>
                   <artifactId>netty-common</artifactId>
-                  <version>${foreign-netty.version}</version>
+                  <version>${netty-oldest.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.netty</groupId>
                   <artifactId>netty-handler</artifactId>
-                  <version>${foreign-netty.version}</version>
+                  <version>${netty-oldest.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.netty</groupId>
                   <artifactId>netty-resolver</artifactId>
-                  <version>${foreign-netty.version}</version>
+                  <version>${netty-oldest.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.netty</groupId>
                   <artifactId>netty-transport</artifactId>
-                  <version>${foreign-netty.version}</version>
+                  <version>${netty-oldest.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.netty</groupId>
                   <artifactId>netty-transport-native-unix-common</artifactId>
-                  <version>${foreign-netty.version}</version>
+                  <version>${netty-oldest.version}</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

@@ -66,7 +66,7 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
-      <version>6.0</version>
+      <version>9.11.1</version>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>

@@ -8,8 +8,13 @@
   <modules>
     <module>bom</module>
     <module>client</module>
+    <module>client/netty-bom</module>
     <module>embedded</module>
     <module>embedded-spring-boot</module>
+    <module>libraries</module>
+    <module>libraries/netty-bom</module>
+    <module>libraries/server-first</module>
+    <module>libraries/spring-boot-bom</module>
     <module>server</module>
     <module>shedlock</module>
     <module>spring-boot</module>

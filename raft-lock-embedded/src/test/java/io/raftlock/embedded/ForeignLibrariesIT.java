@@ -64,7 +64,8 @@ class ForeignLibrariesIT {
                         Program.class.getName());
         Programs.Result result = Programs.run(ThreeNodes.LONG, command, "", Map.of());
         assertThat(result.output().lines())
-                .contains("held: true", "netty: 4.2.20.Final", "engine: false");
+                .contains("held: true", "engine: false")
+                .anyMatch(line -> line.startsWith("netty: 4.1."));
         assertThat(result.exitCode()).isZero();
     }
 

@@ -39,7 +39,9 @@ final class NodeCalls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCalls.class);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
+    @SuppressWarnings("deprecation") // Its replacement is not in Netty 4.1.
     private final EventLoop loop = new NioEventLoopGroup(1).next();
+
     private final Settings settings;
     private final NodeDialer dialer;
     private final ClusterPin pin;

@@ -42,8 +42,10 @@ final class Switchboard {
     /** Fixed, so that a sender soon notices that nobody takes in what it sends. */
     private static final int RECEIVE_BYTES = 256 << 10;
 
+    @SuppressWarnings("deprecation") // Its replacement is not in Netty 4.1.
     private final EventLoopGroup loop =
             new NioEventLoopGroup(1, new DefaultThreadFactory("loopback-network", true));
+
     private final Bootstrap dialler =
             new Bootstrap()
                     .group(loop)

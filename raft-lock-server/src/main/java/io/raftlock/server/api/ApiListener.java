@@ -70,7 +70,6 @@ public final class ApiListener implements AutoCloseable {
      * @throws IOException if the address cannot be bound, for example because it is in use
      */
     public void open(InetSocketAddress address) throws IOException {
-        connector.open();
         ServerBootstrap bootstrap =
                 Sockets.server().group(loops).childHandler(new Initializer(this::accept));
         Sockets.bind(bootstrap, address);

@@ -1,30 +1,21 @@
 package io.raftlock.server.gateway;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.local.LocalAddress;
-import io.netty.channel.local.LocalChannel;
-import io.netty.channel.local.LocalServerChannel;
 import io.raftlock.connection.ClusterPin;
 import io.raftlock.connection.Connection;
 import io.raftlock.protocol.InternalLimits;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.tls.TlsLinks;
-import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.net.SocketAddress;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,13 +33,6 @@ public final class Connector implements GatewayPlatform {
     private final @Nullable TlsLinks tls;
     private final Bootstrap socketBootstrap;
     private final ClusterPin cluster = new ClusterPin("", LOG::warn);
-    private final LocalAddress inProcessAddress =
-            new LocalAddress("raft-lock-" + UUID.randomUUID());
-
-    /** The caller behind each in-process link, by the link's local address. */
-    private final Map<SocketAddress, GatewayCaller> callers = new HashMap<>();
-
-    private long localLinkCount;
 
     public Connector(EventLoop loop, GatewayNode node, @Nullable TlsLinks tls) {
         this.loop = loop;
@@ -57,28 +41,6 @@ public final class Connector implements GatewayPlatform {
         socketBootstrap =
                 Sockets.client()
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
-    }
-
-    /**
-     * Binds the in-process endpoint for links to this node. Called by the thread that starts the
-     * node.
-     */
-    public void open() {
-        new ServerBootstrap()
-                .group(loop)
-                .channel(LocalServerChannel.class)
-                .childHandler(new Initializer(this::serve))
-                .bind(inProcessAddress)
-                .syncUninterruptibly();
-    }
-
-    private void serve(Channel channel) {
-        GatewayCaller caller = callers.get(channel.remoteAddress());
-        if (caller == null) {
-            channel.close();
-        } else {
-            node.clientPort().serve(channel, caller.address(), caller.certificateName());
-        }
     }
 
     @Override
@@ -122,17 +84,16 @@ public final class Connector implements GatewayPlatform {
     }
 
     private Link toThisNode(GatewayCaller caller) {
-        localLinkCount++;
-        LocalAddress localAddress = new LocalAddress(inProcessAddress.id() + "-" + localLinkCount);
-        callers.put(localAddress, caller);
-        Bootstrap localBootstrap =
+        Consumer<Channel> acceptor =
+                channel ->
+                        node.clientPort()
+                                .serve(channel, caller.address(), caller.certificateName());
+        Bootstrap bootstrap =
                 new Bootstrap()
-                        .channel(LocalChannel.class)
-                        .localAddress(localAddress)
-                        .remoteAddress(inProcessAddress);
-        Link link = link(caller, localBootstrap, channel -> {});
-        link.onClose(() -> callers.remove(localAddress));
-        return link;
+                        .channelFactory(() -> new InProcessChannel(acceptor))
+                        .disableResolver()
+                        .remoteAddress(InProcessChannel.ADDRESS);
+        return link(caller, bootstrap, channel -> {});
     }
 
     private Link toRemoteNode(HostPort address, GatewayCaller caller) {

@@ -117,7 +117,6 @@ public final class RedisListener implements AutoCloseable {
      * @throws IOException if the address cannot be bound, for example because it is in use
      */
     public void open(InetSocketAddress address) throws IOException {
-        connector.open();
         ServerBootstrap bootstrap =
                 Sockets.server()
                         .group(loops)

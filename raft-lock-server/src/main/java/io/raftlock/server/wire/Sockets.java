@@ -2,6 +2,8 @@ package io.raftlock.server.wire;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
@@ -32,6 +34,9 @@ public final class Sockets {
                             ExtendedSocketOptions.TCP_KEEPINTERVAL, 5,
                             ExtendedSocketOptions.TCP_KEEPCOUNT, 3));
 
+    /** The launcher's memory options are for this allocator, which is not Netty 4.2's default. */
+    private static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
+
     private static final long STOP_TIMEOUT_MILLIS = 1_000;
 
     private Sockets() {}
@@ -54,6 +59,7 @@ public final class Sockets {
     }
 
     /** Returns new event loops, which start their threads on first use. */
+    @SuppressWarnings("deprecation") // Its replacement is not in Netty 4.1.
     public static EventLoopGroup loops(int count, String name) {
         return new NioEventLoopGroup(count, new DefaultThreadFactory(name, true));
     }
@@ -74,6 +80,7 @@ public final class Sockets {
                 new Bootstrap()
                         .channelFactory(SharedSocket::new)
                         .resolver(new PeerResolver())
+                        .option(ChannelOption.ALLOCATOR, ALLOCATOR)
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.SO_KEEPALIVE, true);
         KEEPALIVE.forEach(bootstrap::option);
@@ -86,6 +93,7 @@ public final class Sockets {
                 new ServerBootstrap()
                         .channelFactory(SharedSocket.Server::new)
                         .option(ChannelOption.SO_REUSEADDR, true)
+                        .childOption(ChannelOption.ALLOCATOR, ALLOCATOR)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true);
         KEEPALIVE.forEach(bootstrap::childOption);

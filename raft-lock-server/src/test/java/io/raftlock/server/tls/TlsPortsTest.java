@@ -8,7 +8,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
@@ -24,6 +23,7 @@ import io.raftlock.server.Preflight;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.TestNodes;
 import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.wire.Sockets;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.PeerTrust;
 import io.raftlock.tls.TlsClient;
@@ -291,7 +291,7 @@ class TlsPortsTest {
     /** Connects with the certificate of a client. */
     private void onConnectionTo(int port, Step step) throws InterruptedException {
         TlsClient tls = new TlsClient(PeerTrust.of(files.authority().own().chain()), billing());
-        EventLoopGroup loop = new NioEventLoopGroup(1);
+        EventLoopGroup loop = Sockets.loops(1, "test");
         try {
             step.run(
                     new Bootstrap()

@@ -106,10 +106,40 @@ class ConsumersIT {
         assertThat(program.awaitExit(Projects.LONG)).as(program::log).isZero();
     }
 
-    @Test
-    void aModuleThatRequiresTheClientRunsAndSeesNoInternals() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"client, 4.1.", "client/netty-bom, 4.2.", "server, 4.2."})
+    void allNettyModulesHaveOneVersion(String project, String version) {
+        assertThat(projects.jars(project))
+                .map(jar -> jar.getFileName().toString())
+                .filteredOn(name -> name.startsWith("netty-"))
+                .isNotEmpty()
+                .allMatch(name -> name.contains(version));
+    }
+
+    /** Without a BOM, the client and the server bring modules of both Netty 4.1 and 4.2. */
+    @ParameterizedTest
+    @CsvSource({
+        "libraries, 4.1.",
+        "libraries/server-first, 4.1.",
+        "libraries/netty-bom, 4.2.",
+        "libraries/spring-boot-bom, 4.1."
+    })
+    void aNodeWorksWithTheLibrariesOfTheApplication(String project, String netty)
+            throws IOException {
+        projects.compile("libraries");
+        ServerProcess program =
+                program("libraries", projects.jars(project), project.replace('/', '-'));
+        program.start();
+        Projects.awaitOutput(program, "listed and counted: true");
+        assertThat(program.awaitExit(Projects.LONG)).as(program::log).isZero();
+        assertThat(program.log()).contains("netty: " + netty).doesNotContain("Vulnerable protobuf");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"client", "client/netty-bom"})
+    void aModuleThatRequiresTheClientRunsAndSeesNoInternals(String project) throws IOException {
         Programs.Result result =
-                Programs.run(Projects.LONG, projects.compileAsModule("client"), "", Map.of());
+                Programs.run(Projects.LONG, projects.compileAsModule(project), "", Map.of());
         assertThat(result.output()).contains("stored with a token");
         assertThat(result.exitCode()).as(result.output()).isZero();
         ModuleDescriptor client =
@@ -224,6 +254,24 @@ class ConsumersIT {
         ServerProcess program = program("server", jars, "reversed-" + isReversed);
         program.start();
         Projects.awaitOutput(program, "handled the token: true");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "raft-lock-embedded, jraft-core",
+        "raft-lock-embedded, netty",
+        "raft-lock-embedded, rocksdbjni",
+        "raft-lock-engine-queues, jraft-core"
+    })
+    void aJarThatBundlesALibraryCarriesItsLicense(String artifact, String library)
+            throws IOException {
+        try (ZipFile jar = new ZipFile(release.file(artifact, "jar").toFile())) {
+            assertThat(jar.stream().map(ZipEntry::getName))
+                    .contains(
+                            "META-INF/LICENSE",
+                            "META-INF/NOTICE",
+                            "META-INF/licenses/" + library + ".txt");
+        }
     }
 
     @Test

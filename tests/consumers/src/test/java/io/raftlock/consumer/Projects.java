@@ -120,8 +120,8 @@ final class Projects {
     }
 
     /**
-     * Compiles {@code Main} as a module that requires the client alone, and returns the command
-     * that runs it.
+     * Compiles {@code Main} of the client's project as a module that requires the client alone,
+     * with the jars of a project, and returns the command that runs it.
      */
     List<String> compileAsModule(String project) throws IOException {
         Path module = Files.createDirectory(folder(project).resolve("app"));
@@ -132,7 +132,7 @@ final class Projects {
         Path main =
                 Files.writeString(
                         module.resolve("Main.java"),
-                        "package app;\n" + Checkout.read(folder(project).resolve("Main.java")));
+                        "package app;\n" + Checkout.read(folder("client").resolve("Main.java")));
         String jars =
                 jars(project).stream().map(Path::toString).collect(joining(File.pathSeparator));
         javac("-p", jars, "-d", module.toString(), descriptor.toString(), main.toString());

@@ -1,7 +1,6 @@
 package io.raftlock.server.raft.transport;
 
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 
 import io.netty.buffer.ByteBuf;
@@ -109,7 +108,7 @@ record Frame(long callId, RaftMessage type, Message body) {
                     callId,
                     type,
                     type.parse(in.nioBuffer(in.readerIndex(), checkedBytes - HEADER_BYTES)));
-        } catch (InvalidProtocolBufferException e) {
+        } catch (IOException e) {
             throw new MalformedFrameException("unreadable " + type, e);
         }
     }

@@ -14,13 +14,14 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Int32Value;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
@@ -107,6 +108,10 @@ public enum RaftMessage {
         return code;
     }
 
+    Descriptor descriptor() {
+        return prototype.getDescriptorForType();
+    }
+
     Direction direction() {
         return direction;
     }
@@ -133,7 +138,8 @@ public enum RaftMessage {
     }
 
     /** Parses a message body. The bytes are copied, since log entries outlive the pooled buffer. */
-    Message parse(ByteBuffer body) throws InvalidProtocolBufferException {
+    Message parse(ByteBuffer body) throws IOException {
+        DuplicateFields.reject(descriptor(), body);
         return prototype.getParserForType().parseFrom(body);
     }
 

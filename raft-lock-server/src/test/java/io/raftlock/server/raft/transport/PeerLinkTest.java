@@ -10,9 +10,9 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.raftlock.server.Patience;
+import io.raftlock.server.wire.Sockets;
 
 import org.junit.jupiter.api.Test;
 
@@ -66,8 +66,8 @@ class PeerLinkTest {
 
     @Test
     void aConnectionThatIsClosedAtOnceIsAFailedAttempt() throws Exception {
-        EventLoopGroup loops = new NioEventLoopGroup(1);
-        EventLoopGroup connections = new NioEventLoopGroup(1);
+        EventLoopGroup loops = Sockets.loops(1, "test");
+        EventLoopGroup connections = Sockets.loops(1, "test");
         try (ServerSocket closing = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             Endpoint peer = new Endpoint("127.0.0.1", closing.getLocalPort());
             PeerLink link =

@@ -32,6 +32,7 @@ import java.util.function.Consumer;
  * one I/O thread, on which futures complete.
  */
 public final class NodeConnection implements AutoCloseable {
+    @SuppressWarnings("deprecation") // Its replacement is not in Netty 4.1.
     private static final EventLoopGroup IO =
             new NioEventLoopGroup(1, new DefaultThreadFactory("node-connections", true));
 

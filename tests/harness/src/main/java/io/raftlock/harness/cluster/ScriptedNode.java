@@ -26,7 +26,9 @@ import java.util.function.Function;
  * runs on the one I/O thread of the node.
  */
 public final class ScriptedNode implements AutoCloseable {
+    @SuppressWarnings("deprecation") // Its replacement is not in Netty 4.1.
     private final EventLoopGroup eventLoop = new NioEventLoopGroup(1);
+
     private final ChannelGroup connections = new DefaultChannelGroup(eventLoop.next());
     private final Channel listener;
 

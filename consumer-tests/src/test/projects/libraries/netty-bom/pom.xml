@@ -1,0 +1,19 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId>
+  <artifactId>netty-bom</artifactId>
+  <version>1</version>
+  {{docs/packaging.md#Netty versions xml}}
+  <dependencies>
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-client</artifactId>
+      <version>{{version}}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-server</artifactId>
+      <version>{{version}}</version>
+    </dependency>
+  </dependencies>
+</project>
