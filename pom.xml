@@ -67,6 +67,8 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
     <kubernetes-model.version>7.4.0</kubernetes-model.version>
+    <!-- "none" in a module that bundles only raft-lock's own code. -->
+    <licenses.phase>prepare-package</licenses.phase>
     <logback.version>1.6.10</logback.version>
     <mariadb-client.version>3.5.11</mariadb-client.version>
     <maven.compiler.release>17</maven.compiler.release>
@@ -318,6 +320,33 @@
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.1.0</version>
           <executions>
+            <execution>
+              <!-- Each library needs a file licenses/PREFIX.txt, where its jar is named PREFIX-*.jar. -->
+              <id>check-licenses</id>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <phase>${licenses.phase}</phase>
+              <configuration>
+                <target>
+                  <pathconvert pathsep="|" property="licensed">
+                    <fileset dir="${maven.multiModuleProjectDirectory}/licenses"/>
+                    <regexpmapper from="([^/]*)[.]txt" handledirsep="true" to="\1"/>
+                  </pathconvert>
+                  <pathconvert pathsep=", " property="unlicensed" setonempty="false">
+                    <restrict>
+                      <union>
+                        <path refid="maven.compile.classpath"/>
+                        <path refid="maven.runtime.classpath"/>
+                      </union>
+                      <name handledirsep="true" regex="/(?!(raft-lock|jspecify|${licensed})-)[^/]*[.]jar$"/>
+                    </restrict>
+                    <flattenmapper/>
+                  </pathconvert>
+                  <fail if="unlicensed" message="No licence text for ${unlicensed}: add a file to licenses/, and a row to NOTICE."/>
+                </target>
+              </configuration>
+            </execution>
             <execution>
               <id>check-bundle</id>
               <goals>

@@ -7,7 +7,8 @@ RUN groupadd --gid 10001 raft-lock \
 
 COPY lib /opt/raft-lock/lib/
 COPY bin/raft-lock bin/class-data bin/lib*.sh /opt/raft-lock/bin/
-COPY raft-lock-server-*.jar /opt/raft-lock/
+COPY licenses /opt/raft-lock/licenses/
+COPY LICENSE NOTICE raft-lock-server-*.jar /opt/raft-lock/
 # The archive may have been unpacked with a strict umask.
 RUN find /opt/raft-lock ! -perm -o=r -exec chmod a+rX {} +
 # Built-in class-data archives speed up even the first start in a container.

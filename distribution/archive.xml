@@ -44,10 +44,12 @@
       <includes>
         <include>CHANGELOG.md</include>
         <include>LICENSE</include>
+        <include>NOTICE</include>
         <include>config/node1.yaml</include>
         <include>config/node2.yaml</include>
         <include>config/node3.yaml</include>
         <include>docs/**</include>
+        <include>licenses/**</include>
         <include>monitoring/**</include>
       </includes>
       <fileMode>0644</fileMode>
@@ -68,6 +70,15 @@
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- The quick build makes none. -->
+    <fileSet>
+      <directory>${project.build.directory}</directory>
+      <outputDirectory>/</outputDirectory>
+      <includes>
+        <include>raft-lock.cdx.json</include>
+      </includes>
+      <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
       <directory>${project.build.directory}</directory>
@@ -105,7 +116,6 @@
       <outputDirectory>lib</outputDirectory>
       <excludes>
         <exclude>io.raftlock:raft-lock-server</exclude>
-        <exclude>org.jspecify:jspecify</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -12,7 +12,7 @@
   <properties>
     <bundle.files>raft-lock-${project.version}.tar.gz raft-lock_${project.version}_all.deb</bundle.files>
     <!-- Must cover everything in archive.xml. -->
-    <bundle.sources>pom.xml,CHANGELOG.md,LICENSE,config/,distribution/,docs/,examples/http/,monitoring/,scripts/</bundle.sources>
+    <bundle.sources>pom.xml,CHANGELOG.md,LICENSE,NOTICE,config/,distribution/,docs/,examples/http/,licenses/,monitoring/,scripts/</bundle.sources>
     <deb.maintainer>raft-lock &lt;root@localhost&gt;</deb.maintainer>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
@@ -26,6 +26,18 @@
       <artifactId>raft-lock-server</artifactId>
       <version>${project.version}</version>
       <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.jspecify</groupId>
+          <artifactId>jspecify</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- For the bill of materials. The packages have it inside raft-lock-engine-queues. -->
+    <dependency>
+      <groupId>com.alipay.sofa</groupId>
+      <artifactId>jraft-core</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -178,6 +190,16 @@
                   <linkName>/usr/share/doc/raft-lock/docs</linkName>
                   <linkTarget>../../raft-lock/docs</linkTarget>
                 </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/doc/raft-lock/NOTICE</linkName>
+                  <linkTarget>../../raft-lock/NOTICE</linkTarget>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/doc/raft-lock/licenses</linkName>
+                  <linkTarget>../../raft-lock/licenses</linkTarget>
+                </data>
               </dataSet>
             </configuration>
           </execution>
@@ -199,6 +221,9 @@
             <id>default</id>
             <configuration>
               <ignoreUnusedRuntime>true</ignoreUnusedRuntime>
+              <ignoredUnusedDeclaredDependencies combine.children="append">
+                <d>com.alipay.sofa:jraft-core</d>
+              </ignoredUnusedDeclaredDependencies>
               <!-- Declared for the tests, it would be left out of the packages. -->
               <ignoredUsedUndeclaredDependencies combine.children="append">
                 <d>com.fasterxml.jackson.dataformat:*</d>
@@ -232,6 +257,38 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <id>bill-of-materials</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <phase>prepare-package</phase>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <outputName>raft-lock.cdx</outputName>
+                  <projectType>application</projectType>
+                  <skipAttach>true</skipAttach>
+                  <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- No quick test needs the Debian package. -->
       <id>fast</id>

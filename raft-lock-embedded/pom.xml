@@ -92,6 +92,20 @@
     </dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <targetPath>META-INF</targetPath>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+          <include>licenses/*.txt</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.jacoco</groupId>
@@ -144,25 +158,8 @@
               <outputDirectory>${node.directory}</outputDirectory>
               <includeScope>compile</includeScope>
               <includeGroupIds>io.raftlock</includeGroupIds>
-              <excludes>META-INF/maven/**,io/raftlock/cli/**,io/raftlock/client/**,logback.xml,module-info.class</excludes>
+              <excludes>META-INF/LICENSE,META-INF/NOTICE,META-INF/licenses/**,META-INF/maven/**,io/raftlock/cli/**,io/raftlock/client/**,logback.xml,module-info.class</excludes>
 
-            </configuration>
-          </execution>
-          <execution>
-            <id>licenses</id>
-            <goals>
-              <goal>unpack-dependencies</goal>
-            </goals>
-            <phase>prepare-package</phase>
-            <configuration>
-              <outputDirectory>${node.directory}/licenses</outputDirectory>
-              <includeScope>compile</includeScope>
-              <excludeGroupIds>io.raftlock,org.jspecify</excludeGroupIds>
-              <includes>META-INF/LICENSE*,META-INF/NOTICE*,META-INF/license/**,LICENSE*</includes>
-              <!-- With the other executions' markers, the plugin would take these for unpacked. -->
-              <markersDirectory>${project.build.directory}/license-markers</markersDirectory>
-              <stripVersion>true</stripVersion>
-              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
             </configuration>
           </execution>
           <execution>

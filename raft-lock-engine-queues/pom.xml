@@ -31,6 +31,11 @@
           <groupId>com.alipay.sofa</groupId>
           <artifactId>hessian</artifactId>
         </exclusion>
+        <!-- Only Bolt's transport loads it, and a node has its own. -->
+        <exclusion>
+          <groupId>com.alipay.sofa.common</groupId>
+          <artifactId>sofa-common-tools</artifactId>
+        </exclusion>
         <exclusion>
           <groupId>com.google.guava</groupId>
           <artifactId>guava</artifactId>
@@ -93,6 +98,17 @@
     </dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource>
+        <targetPath>META-INF</targetPath>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+          <include>licenses/jraft-core.txt</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
 
       <plugin>

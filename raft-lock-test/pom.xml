@@ -10,6 +10,7 @@
   <name>raft-lock-test</name>
   <description>Clusters for tests of programs that use locks, and a JUnit extension.</description>
   <properties>
+    <licenses.phase>none</licenses.phase>
     <module.name>io.raftlock.test</module.name>
   </properties>
   <dependencies>

@@ -1,5 +1,9 @@
 package io.raftlock.distribution;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.ArrayList;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.harness.cluster.Distribution;
@@ -57,6 +61,27 @@ class ArchiveIT {
         assertThat(links.files()).contains(links.root().resolve("docs/README.md"));
         assertThat(links.brokenLinks()).isEmpty();
         assertThat(links.brokenReferences()).isEmpty();
+    }
+
+    @Test
+    void theNoticeNamesEveryLicenseFile() {
+        String notice = archive.run("cat NOTICE");
+        assertThat(archive.run("ls licenses").lines())
+                .contains("rocksdbjni.txt")
+                .allSatisfy(file -> assertThat(notice).contains(" " + file));
+    }
+
+    @Test
+    void theBillOfMaterialsListsTheJarsAndTheBundledEngine() throws IOException {
+        List<String> components = new ArrayList<>();
+        for (JsonNode component :
+                new ObjectMapper().readTree(archive.run("cat raft-lock.cdx.json")).get("components")) {
+            components.add(component.get("name").asText() + "-" + component.get("version").asText() + ".jar");
+        }
+        assertThat(components).anyMatch(jar -> jar.startsWith("jraft-core-"));
+        assertThat(components)
+                .filteredOn(jar -> !jar.startsWith("jraft-core-"))
+                .containsExactlyInAnyOrderElementsOf(archive.run("ls *.jar && ls lib").lines().toList());
     }
 
     @Test

@@ -79,7 +79,6 @@ public final class Engine {
 
     static {
         JRAFT_PROPERTIES.forEach(Engine::setDefault);
-        setDefault("sofa.middleware.log.disable", "true");
         // The transport's DuplicateFields rejects the input that protobuf warns of. The warning
         // would be formatted anew for every message.
         setDefault("com.google.protobuf.use_unsafe_pre22_gencode", "true");
