@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.raftlock</groupId>
   <artifactId>raft-lock</artifactId>
-  <version>0.5.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>raft-lock</name>
   <description>A distributed lock service on Raft, with fencing tokens.</description>
@@ -99,6 +99,8 @@
     <reactor.version>3.6.18</reactor.version>
     <redisson.version>3.52.0</redisson.version>
     <repository.url/>
+    <!-- The version of raft-lock. -->
+    <revision>0.5.0</revision>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <selenium.version>4.35.0</selenium.version>
     <shedlock.version>7.10.1</shedlock.version>
@@ -312,6 +314,7 @@
           <configuration>
             <flattenMode>ossrh</flattenMode>
             <outputDirectory>${project.build.directory}</outputDirectory>
+            <updatePomFile>true</updatePomFile>
           </configuration>
         </plugin>
         <plugin>
@@ -679,6 +682,20 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Installed poms get the version spelled out, and need neither the parent nor what tests use. -->
+            <id>flatten</id>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <phase>verify</phase>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
   <profiles>
@@ -913,23 +930,6 @@
                       </includes>
                     </resource>
                   </resources>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>flatten-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- Programs need neither the parent nor the versions of what the tests use. -->
-                <id>flatten</id>
-                <goals>
-                  <goal>flatten</goal>
-                </goals>
-                <phase>process-resources</phase>
-                <configuration>
-                  <skip>${maven.deploy.skip}</skip>
                 </configuration>
               </execution>
             </executions>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.raftlock</groupId>
     <artifactId>raft-lock</artifactId>
-    <version>0.5.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>raft-lock-benchmarks</artifactId>
   <name>raft-lock-benchmarks</name>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.raftlock</groupId>
     <artifactId>raft-lock</artifactId>
-    <version>0.5.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>raft-lock-bom</artifactId>
   <packaging>pom</packaging>
@@ -81,7 +81,6 @@
               <pomElements>
                 <dependencyManagement>keep</dependencyManagement>
               </pomElements>
-              <updatePomFile>true</updatePomFile>
             </configuration>
           </execution>
         </executions>

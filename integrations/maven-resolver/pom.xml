@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.raftlock</groupId>
     <artifactId>raft-lock</artifactId>
-    <version>0.5.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raft-lock-maven-resolver</artifactId>

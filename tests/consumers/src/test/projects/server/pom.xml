@@ -7,7 +7,7 @@
     <dependency>
       <groupId>io.raftlock</groupId>
       <artifactId>raft-lock-server</artifactId>
-      <version>{{version}}</version>
+      <version>{{revision}}</version>
     </dependency>
     <!-- The program's own, which the node must neither use nor hide. -->
     <dependency>

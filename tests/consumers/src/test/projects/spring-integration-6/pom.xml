@@ -7,7 +7,7 @@
     <dependency>
       <groupId>io.raftlock</groupId>
       <artifactId>raft-lock-spring-integration-6</artifactId>
-      <version>{{version}}</version>
+      <version>{{revision}}</version>
     </dependency>
   </dependencies>
 </project>

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * without writing to it.
  */
 final class Release {
-    static final String VERSION = Checkout.pomValue("version");
+    static final String VERSION = Checkout.pomValue("revision");
 
     /** Long enough for downloads on a slow machine. */
     static final Duration BUILD_BOUND = Duration.ofMinutes(10);
