@@ -1,10 +1,9 @@
 package io.raftlock.distribution;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.util.ArrayList;
-import java.util.List;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.docs.Links;
@@ -16,6 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.jar.JarFile;
 
 /** Checks the unpacked archive without starting a cluster. */
@@ -75,13 +76,20 @@ class ArchiveIT {
     void theBillOfMaterialsListsTheJarsAndTheBundledEngine() throws IOException {
         List<String> components = new ArrayList<>();
         for (JsonNode component :
-                new ObjectMapper().readTree(archive.run("cat raft-lock.cdx.json")).get("components")) {
-            components.add(component.get("name").asText() + "-" + component.get("version").asText() + ".jar");
+                new ObjectMapper()
+                        .readTree(archive.run("cat raft-lock.cdx.json"))
+                        .get("components")) {
+            components.add(
+                    component.get("name").asText()
+                            + "-"
+                            + component.get("version").asText()
+                            + ".jar");
         }
         assertThat(components).anyMatch(jar -> jar.startsWith("jraft-core-"));
         assertThat(components)
                 .filteredOn(jar -> !jar.startsWith("jraft-core-"))
-                .containsExactlyInAnyOrderElementsOf(archive.run("ls *.jar && ls lib").lines().toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        archive.run("ls *.jar && ls lib").lines().toList());
     }
 
     @Test

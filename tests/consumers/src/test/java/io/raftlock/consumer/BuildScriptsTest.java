@@ -125,7 +125,7 @@ class BuildScriptsTest {
         String script =
                 """
                 cp "$CHECKOUT/pom.xml" .
-                cp -r "$CHECKOUT/.mvn" .
+                cp -r "$CHECKOUT"/{.mvn,licenses} .
                 cp -r "$CHECKOUT"/raft-lock-engine-queues/{pom.xml,src} raft-lock-engine-queues
                 for option in -Dquick -Dmaven.jar.forceCreation; do
                     mvn -B -q -f raft-lock-engine-queues -Dquick -Dmaven.test.skip $option package
@@ -133,5 +133,18 @@ class BuildScriptsTest {
                 "$JAVA_HOME/bin/jar" tf raft-lock-engine-queues/target/quick/raft-lock-*.jar
                 """;
         assertThat(run(script)).contains("com/alipay/sofa/jraft/Node.class");
+    }
+
+    @Test
+    @Tag("slow")
+    void aBundledLibraryWithoutALicenseTextFailsTheBuild() {
+        String script =
+                """
+                cp -r "$CHECKOUT"/{pom.xml,.mvn,licenses} .
+                cp -r "$CHECKOUT"/raft-lock-engine-queues/{pom.xml,src} raft-lock-engine-queues
+                rm licenses/jraft-core.txt
+                mvn -B -q -f raft-lock-engine-queues -Dquick package || echo "exit code $?"
+                """;
+        assertThat(run(script)).contains("No licence text for jraft-core-", "exit code 1");
     }
 }
