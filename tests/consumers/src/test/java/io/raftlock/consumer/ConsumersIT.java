@@ -116,6 +116,15 @@ class ConsumersIT {
                 .allMatch(name -> name.contains(version));
     }
 
+    @Test
+    void theServerLinksWithTheLibrariesThatSpringBootManages() throws IOException {
+        assertThat(
+                        MemberReferences.missingFrom(
+                                projects.jars("libraries/spring-boot-bom"),
+                                release.file("raft-lock-server", "jar")))
+                .isEmpty();
+    }
+
     /** Without a BOM, the client and the server bring modules of both Netty 4.1 and 4.2. */
     @ParameterizedTest
     @CsvSource({

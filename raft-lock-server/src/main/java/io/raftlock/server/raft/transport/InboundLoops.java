@@ -15,6 +15,7 @@ import java.util.Map;
  * round-robin, reconnects would start every thread, and could put a peer's heartbeats on the same
  * loop as its entries.
  */
+@SuppressWarnings("deprecation") // The superclass's replacement is not in Netty 4.1.
 final class InboundLoops extends NioEventLoopGroup {
     private final Map<EventLoop, Integer> connections = new LinkedHashMap<>();
 
