@@ -4,12 +4,14 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
+import org.springframework.context.LifecycleProcessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -107,17 +109,36 @@ final class ClientShutdown
         }
     }
 
-    /** Waits for all methods, because they may also use beans that were not injected. */
     @Override
     public void stop() {
         isRunning = false;
-        if (isContextClosing) {
-            runningCalls.await(RunningCalls.ALL_BEANS, timeout);
-        }
         if (context.getBeanFactory() instanceof DefaultListableBeanFactory beanFactory) {
+            if (isContextClosing) {
+                awaitMethods(new BeanGraph(beanFactory));
+            }
             // Spring destroys the last registration first.
             beanFactory.registerDisposableBean(FIRST_STEP, () -> beginDestruction(beanFactory));
         }
+    }
+
+    /**
+     * Methods may also use lifecycle beans that were not injected, so this waits for all, except
+     * for those that a lifecycle bean may end when it stops.
+     */
+    private void awaitMethods(BeanGraph graph) {
+        List<String> running =
+                graph.singletons().entrySet().stream()
+                        .filter(bean -> isRunningInApplication(bean.getValue()))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        Set<String> endedLater = graph.withDependencies(running);
+        runningCalls.await(bean -> !endedLater.contains(bean), timeout);
+    }
+
+    private static boolean isRunningInApplication(Object bean) {
+        return bean instanceof Lifecycle lifecycle
+                && !(bean instanceof StopStep || bean instanceof LifecycleProcessor)
+                && lifecycle.isRunning();
     }
 
     private void beginDestruction(DefaultListableBeanFactory beanFactory) {

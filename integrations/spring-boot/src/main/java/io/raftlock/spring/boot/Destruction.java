@@ -141,8 +141,7 @@ final class Destruction {
         }
         closingClients.countDown();
         runningCalls.close(RunningCalls.ALL_BEANS, timeout);
-        Duration limit = Collections.max(List.of(timeout.remaining(), LAST_CHANCE));
-        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        long deadlineNanos = System.nanoTime() + remainingOrLastChance().toNanos();
         for (RaftLockClient client : clients) {
             client.close(Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())));
         }
@@ -153,6 +152,10 @@ final class Destruction {
                     ShutdownTimeout.PROPERTY);
         }
         postponed.forEach(Destruction::destroy);
+    }
+
+    private Duration remainingOrLastChance() {
+        return Collections.max(List.of(timeout.remaining(), LAST_CHANCE));
     }
 
     @SuppressWarnings("InterruptedExceptionSwallowed") // Spring also only logs it
@@ -169,10 +172,11 @@ final class Destruction {
      * Holders keep their locks beyond this deadline.
      */
     private void startDeadline() {
+        Duration rest = Collections.min(List.of(timeout.total(), remainingOrLastChance()));
         Duration limit =
                 executors.values().stream()
                         .map(AwaitedExecutor::period)
-                        .reduce(timeout.total(), Duration::plus);
+                        .reduce(rest, Duration::plus);
         for (RaftLockClient client : clients) {
             Thread thread =
                     new Thread(() -> refuseAcquiresAfter(limit, client), "raft-lock-shutdown");

@@ -40,7 +40,7 @@ import java.lang.annotation.Target;
  * rejected or reported at startup.
  *
  * <p>When the application shuts down, a running method keeps its lock, its bean and the beans that
- * this uses. Once the bean is destroyed, a call throws {@link IllegalStateException}.
+ * are injected into it. Once the bean is destroyed, a call throws {@link IllegalStateException}.
  *
  * <p>Locking applies to calls through Spring's proxy. Calls from within the same object acquire no
  * lock, as with {@code @Transactional}.

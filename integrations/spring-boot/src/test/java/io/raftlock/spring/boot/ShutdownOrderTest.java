@@ -10,6 +10,7 @@ import io.raftlock.client.SessionState;
 import io.raftlock.harness.host.Await;
 import io.raftlock.spring.boot.ShutdownApplication.Database;
 import io.raftlock.spring.boot.ShutdownApplication.Producer;
+import io.raftlock.spring.boot.ShutdownApplication.Stoppable;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -309,11 +310,13 @@ class ShutdownOrderTest {
                 .isInstanceOf(IllegalStateException.class);
     }
 
-    @Test
-    void aMethodThatRunsUntilALifecycleBeanStopsItDelaysNothing(CapturedOutput output) {
-        Producer starter = new Producer();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMethodThatRunsUntilALifecycleBeanStopsItDelaysNothing(
+            boolean stopsFirst, CapturedOutput output) {
+        Stoppable starter = stopsFirst ? new Producer() : new Stoppable();
         addClosingOrders();
-        add("starter", Producer.class, () -> starter, "orders");
+        add("starter", Stoppable.class, () -> starter, "orders");
         ConfigurableApplicationContext context = start();
         CompletableFuture<Void> started = new CompletableFuture<>();
         Runnable loop =
@@ -343,6 +346,28 @@ class ShutdownOrderTest {
 
         assertThat(destroyed).containsExactly("orders");
         assertThat(output.getAll()).containsOnlyOnce("Orders.settleLater " + TIMED_OUT);
+    }
+
+    @Test
+    void aWaiterGetsNoNewTimeoutAfterAMethodHasUsedItUp(CapturedOutput output) {
+        CompletableFuture<RaftLockClient> client = new CompletableFuture<>();
+        add("orders", Orders.class, Orders::new);
+        addDisposable(
+                "flush",
+                () -> assertThatThrownBy(client.join().lock("order/taken")::acquire),
+                CLIENT);
+        ConfigurableApplicationContext context = start(ShutdownTimeout.PROPERTY + "=2100ms");
+        client.complete(context.getBean(RaftLockClient.class));
+        context.getBean(Orders.class).settleLater(new CompletableFuture<>());
+
+        try (RaftLockClient other =
+                RaftLockClient.builder().endpoints(TestNode.endpoint()).build()) {
+            LockGrant taken = other.lock("order/taken").acquire();
+            context.close();
+            taken.release();
+        }
+
+        assertThat(output).contains("have not shut down within 2000 ms");
     }
 
     @Test
