@@ -81,7 +81,7 @@
     <micrometer.version>1.18.1</micrometer.version>
     <!-- The Automatic-Module-Name. Published modules set their own. -->
     <module.name>io.raftlock</module.name>
-    <!-- What the client's pom names. Both the client and the node must work with it. -->
+    <!-- Published poms name the first version, and the build uses the second: see the profile newest-netty. -->
     <netty-oldest.version>4.1.142.Final</netty-oldest.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -151,7 +151,7 @@
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
+        <version>${netty-oldest.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -699,6 +699,27 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- A profile, because flattened poms leave it out. If the server's pom named a newer Netty than the client's, -->
+      <!-- an application with both would get modules of two versions. -->
+      <id>newest-netty</id>
+      <activation>
+        <property>
+          <name>!oldest-netty</name>
+        </property>
+      </activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-bom</artifactId>
+            <version>${netty.version}</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
     <profile>
       <!-- Newer compilers warn of more, and of what is in the JDK 17 that the code is written for. -->
       <id>newer-than-jdk-17</id>

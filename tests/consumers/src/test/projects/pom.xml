@@ -13,7 +13,6 @@
     <module>embedded-spring-boot</module>
     <module>libraries</module>
     <module>libraries/netty-bom</module>
-    <module>libraries/server-first</module>
     <module>libraries/spring-boot-bom</module>
     <module>server</module>
     <module>shedlock</module>

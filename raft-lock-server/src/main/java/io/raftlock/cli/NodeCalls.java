@@ -1,6 +1,7 @@
 package io.raftlock.cli;
 
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.raftlock.cli.NoAnswerException.Kind;
 import io.raftlock.cli.NodeDialer.Dialed;
@@ -40,7 +41,9 @@ final class NodeCalls implements AutoCloseable {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     @SuppressWarnings("deprecation") // Its replacement is not in Netty 4.1.
-    private final EventLoop loop = new NioEventLoopGroup(1).next();
+    private final EventLoopGroup loops = new NioEventLoopGroup(1);
+
+    private final EventLoop loop = loops.next();
 
     private final Settings settings;
     private final NodeDialer dialer;

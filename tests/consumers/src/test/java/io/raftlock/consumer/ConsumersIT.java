@@ -107,7 +107,13 @@ class ConsumersIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"client, 4.1.", "client/netty-bom, 4.2.", "server, 4.2."})
+    @CsvSource({
+        "client, 4.1.",
+        "client/netty-bom, 4.2.",
+        "libraries, 4.1.",
+        "libraries/netty-bom, 4.2.",
+        "server, 4.1."
+    })
     void allNettyModulesHaveOneVersion(String project, String version) {
         assertThat(projects.jars(project))
                 .map(jar -> jar.getFileName().toString())
@@ -125,14 +131,8 @@ class ConsumersIT {
                 .isEmpty();
     }
 
-    /** Without a BOM, the client and the server bring modules of both Netty 4.1 and 4.2. */
     @ParameterizedTest
-    @CsvSource({
-        "libraries, 4.1.",
-        "libraries/server-first, 4.1.",
-        "libraries/netty-bom, 4.2.",
-        "libraries/spring-boot-bom, 4.1."
-    })
+    @CsvSource({"libraries, 4.1.", "libraries/netty-bom, 4.2.", "libraries/spring-boot-bom, 4.1."})
     void aNodeWorksWithTheLibrariesOfTheApplication(String project, String netty)
             throws IOException {
         projects.compile("libraries");

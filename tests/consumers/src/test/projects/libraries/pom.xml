@@ -1,0 +1,18 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId>
+  <artifactId>libraries</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-client</artifactId>
+      <version>{{revision}}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-server</artifactId>
+      <version>{{revision}}</version>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,29 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId>
+  <artifactId>spring-boot-bom</artifactId>
+  <version>1</version>
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-dependencies</artifactId>
+        <version>{{spring-boot3.version}}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+  <dependencies>
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-client</artifactId>
+      <version>{{revision}}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-server</artifactId>
+      <version>{{revision}}</version>
+    </dependency>
+  </dependencies>
+</project>
