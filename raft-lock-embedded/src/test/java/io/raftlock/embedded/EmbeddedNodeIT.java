@@ -13,6 +13,7 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TokenStatus;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.harness.host.Programs;
 
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,6 +49,20 @@ class EmbeddedNodeIT {
         assertThat(Thread.getAllStackTraces().keySet())
                 .filteredOn(thread -> !thread.isDaemon())
                 .noneMatch(EmbeddedNodeIT::isOfNode);
+    }
+
+    @Test
+    void aNodeServesTheHttpApi() throws IOException {
+        String address = "127.0.0.1:" + new LoopbackPorts().next();
+        try (EmbeddedNode node =
+                EmbeddedNode.builder().temporary().option("api-address", address).start()) {
+            Await.until("it serves", ThreeNodes.LONG, node::isServing);
+
+            try (InputStream body =
+                    URI.create("http://" + address + "/v1/locks").toURL().openStream()) {
+                assertThat(body).asString(StandardCharsets.UTF_8).contains("\"locks\"");
+            }
+        }
     }
 
     private static boolean isOfNode(Thread thread) {
