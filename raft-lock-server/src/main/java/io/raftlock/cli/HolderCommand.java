@@ -8,7 +8,11 @@ import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.LockUser;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
+import io.raftlock.client.internal.bridge.Descriptions;
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.OneLine;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.PrintableText;
@@ -94,9 +98,14 @@ final class HolderCommand implements Callable<Integer> {
             if (heldLock.isPresent()) {
                 print(heldLock.get(), out);
             } else {
-                showUnheld(out);
+                // The preceding request needed no admin secret, so neither does this one.
+                showUnheld(/* adminSecret= */ "", out);
             }
         } catch (LockRefusedException refused) {
+            if (refused.code() == RefusalCode.DENIED && !cluster.adminSecretIfAny().isEmpty()) {
+                showAsAdmin(cluster.adminSecretIfAny(), out);
+                return;
+            }
             if (refused.code() != RefusalCode.INCOMPATIBLE) {
                 throw refused;
             }
@@ -105,6 +114,20 @@ final class HolderCommand implements Callable<Integer> {
             client.describe(name)
                     .map(HolderCommand::detailsOf)
                     .ifPresentOrElse(heldLock -> print(heldLock, out), () -> showFree(out));
+        }
+    }
+
+    /** A client cannot send the admin secret, so this asks the leader directly. */
+    private void showAsAdmin(String adminSecret, PrintWriter out) throws InterruptedException {
+        LockName lockName = new LockName(name);
+        Response response;
+        try (LeaderCalls leader = cluster.openLeaderCalls()) {
+            response = leader.ask(new Request.InspectLock(adminSecret, lockName));
+        }
+        if (response instanceof Response.LockDetails lock && !lock.holders().isEmpty()) {
+            print(Descriptions.details(lockName, lock), out);
+        } else {
+            showUnheld(adminSecret, out);
         }
     }
 
@@ -133,11 +156,9 @@ final class HolderCommand implements Callable<Integer> {
      * Prints the state of a name that has no holders. A latch is not reported as free, because its
      * name cannot be locked.
      */
-    private void showUnheld(PrintWriter out) throws InterruptedException {
+    private void showUnheld(String adminSecret, PrintWriter out) throws InterruptedException {
         try (LeaderCalls leader = cluster.openLeaderCalls()) {
-            // Pass an empty admin secret. The preceding request inspected this name without a
-            // secret, so none is needed.
-            LockView view = LockView.fetchWithStoredState(leader, "", name);
+            LockView view = LockView.fetchWithStoredState(leader, adminSecret, name);
             if (view.isLatch()) {
                 out.println(
                         view.isFree()

@@ -79,6 +79,21 @@ class UsersCommandTest {
     }
 
     @Test
+    void theAdminSecretMayAskForAHolder() throws Exception {
+        String secret = add("billing");
+        assertThat(users("grant", "billing", "acquire", "orders/")).isZero();
+        String[] asAdmin = {"--config", config.toString()};
+
+        try (RaftLockClient billing = client("billing", secret);
+                LockGrant grant = billing.lock("orders/1").acquire()) {
+            assertThat(run("holder", asAdmin, "orders/1")).as(program.err()).isZero();
+            assertThat(program.out()).contains("token     " + grant.token().value());
+        }
+        assertThat(run("holder", asAdmin, "orders/1")).as(program.err()).isZero();
+        assertThat(program.out()).contains("\"orders/1\" is free");
+    }
+
+    @Test
     void usersComeGetRightsAndGo() throws Exception {
         assertThat(users("list")).isZero();
         assertThat(program.out()).contains("there are no users: everyone may use all locks");
