@@ -51,7 +51,12 @@ public final class TlsFailure {
                 return phrase;
             }
         }
-        return "failed in the TLS handshake: " + failure.getMessage();
+        String message = String.valueOf(failure.getMessage());
+        String detail = failure.getCause() == null ? null : failure.getCause().getMessage();
+        return "failed in the TLS handshake: "
+                + (detail == null || message.contains(detail)
+                        ? message
+                        : "%s (%s)".formatted(message, detail));
     }
 
     private static @Nullable String phraseFor(Throwable failure) {

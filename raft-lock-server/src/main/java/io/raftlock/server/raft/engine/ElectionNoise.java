@@ -27,7 +27,8 @@ public final class ElectionNoise {
     /**
      * Routine warnings: late responses, and entries from a leader that does not know yet where a
      * node's log ends. Also each failed attempt to catch up a new member: the node itself logs why
-     * a join is stalled.
+     * a join is stalled. Also a vote that a stopping node no longer saves: the node itself reports
+     * any other failure to save one.
      */
     static final List<String> ROUTINE_WARNINGS =
             List.of(
@@ -41,6 +42,7 @@ public final class ElectionNoise {
                     "Fail to add a replicator",
                     "fail to catch up peer",
                     "caughtUp failed",
+                    "failed to persist votedFor",
                     "already destroyed, ignore error code");
 
     /**
