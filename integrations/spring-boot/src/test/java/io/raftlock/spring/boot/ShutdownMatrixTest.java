@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.SpringVersion;
 
 import java.time.Duration;
 import java.util.List;
@@ -88,11 +89,16 @@ class ShutdownMatrixTest {
         return switch (cell.state()) {
             case RUNS -> List.of(Outcome.UNDISTURBED);
             case WAITS ->
-                    cell.holder().isAwaited()
+                    cell.holder().isAwaited() && !isInterruptedBySpring(cell)
                             ? List.of(Outcome.UNDISTURBED, late)
                             : List.of(Outcome.UNDISTURBED, late, Outcome.NOT_RUN);
             case WAITS_IN_VAIN -> List.of(Outcome.NOT_RUN);
         };
+    }
+
+    /** Spring 6.1 interrupts an executor's virtual threads before it waits for them. */
+    private static boolean isInterruptedBySpring(ShutdownCell cell) {
+        return cell.isVirtual() && String.valueOf(SpringVersion.getVersion()).startsWith("6.1.");
     }
 
     /** Returns what has become of the call. */
