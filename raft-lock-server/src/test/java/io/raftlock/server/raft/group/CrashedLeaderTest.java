@@ -226,10 +226,10 @@ class CrashedLeaderTest {
         group.faults =
                 (from, to, message) ->
                         fate(
-                                message == RaftMessage.TIMEOUT_NOW_REQUEST
-                                        || (message == RaftMessage.APPEND_ENTRIES_REQUEST
-                                                && from.getPort() == leader
-                                                && to.getPort() == port(id)));
+                                from.getPort() == leader
+                                        && (message == RaftMessage.TIMEOUT_NOW_REQUEST
+                                                || (message == RaftMessage.APPEND_ENTRIES_REQUEST
+                                                        && to.getPort() == port(id))));
     }
 
     private static LinkFaults.Fate fate(boolean isLost) {
