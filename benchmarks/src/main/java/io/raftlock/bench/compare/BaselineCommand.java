@@ -3,9 +3,11 @@ package io.raftlock.bench.compare;
 import io.raftlock.bench.load.Cell;
 import io.raftlock.bench.load.MarkdownTable;
 import io.raftlock.bench.peer.PeerSystem;
+import io.raftlock.bench.peer.RaftLockPeer;
 import io.raftlock.bench.server.Servers;
 import io.raftlock.bench.server.Site;
 import io.raftlock.harness.cluster.Distribution;
+import io.raftlock.harness.host.Programs;
 
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,9 @@ public final class BaselineCommand implements Callable<Integer> {
                     "start new nodes and a new client for each run, and measure from the first"
                             + " grant without any warm-up")
     private boolean cold;
+
+    @Option(names = "--tls", description = "use TLS between the nodes, and for the clients")
+    private boolean tls;
 
     @CommandLine.Mixin private Turns turns = new Turns(45);
 
@@ -152,11 +157,20 @@ public final class BaselineCommand implements Callable<Integer> {
                 isBaseline && nodeJar != null ? new Distribution(nodeJar) : Distribution.find();
         Site site = new Site.Loopback(isBaseline ? "127.0.0.1" : "127.0.0.2");
         System.out.println((cold ? "starting " : "starting and warming up ") + nodes.jar());
+        List<String> yaml = new ArrayList<>(isBaseline ? baselineYaml : List.of());
+        List<String> clientOptions = new ArrayList<>();
+        if (tls) {
+            Path files = issueCertificate(folder, site);
+            yaml.add(
+                    "tls: {certificate: ../tls/node.pem, key: ../tls/node.key, authority: ../tls/ca.pem}");
+            clientOptions.add("-D" + RaftLockPeer.CA_PROPERTY + "=" + files.resolve("ca.pem"));
+        }
         PeerSystem system = PeerSystem.RAFT_LOCK;
         return SystemUnderLoad.start(
                 system,
-                Servers.startBuild(nodes, isBaseline ? baselineYaml : List.of(), folder, site),
+                Servers.startBuild(nodes, yaml, folder, site),
                 isBaseline ? clientJars : List.of(),
+                clientOptions,
                 new Comparison.Settings(
                         List.of(system),
                         cells,
@@ -166,6 +180,23 @@ public final class BaselineCommand implements Callable<Integer> {
                         cold ? Duration.ZERO : WARM_UP,
                         turns.measure(),
                         CLIENTS));
+    }
+
+    /** Returns the directory with a new CA and one certificate for all nodes. */
+    private static Path issueCertificate(Path folder, Site site) {
+        Path files = folder.toAbsolutePath().resolve("tls");
+        Programs.check(
+                Duration.ofMinutes(1),
+                List.of(
+                        Programs.ofJdk("java"),
+                        "-jar",
+                        Distribution.find().jar().toString(),
+                        "certs",
+                        "--out",
+                        files.toString(),
+                        "node=" + site.address(1)),
+                "");
+        return files;
     }
 
     /**

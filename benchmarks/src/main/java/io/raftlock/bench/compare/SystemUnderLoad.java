@@ -43,23 +43,29 @@ final class SystemUnderLoad implements AutoCloseable {
      */
     static SystemUnderLoad start(PeerSystem system, Path folder, Comparison.Settings settings)
             throws IOException {
-        return start(system, Servers.start(system, folder), List.of(), settings);
+        return start(system, Servers.start(system, folder), List.of(), List.of(), settings);
     }
 
     /**
      * Heats servers that were started, and closes them in the end.
      *
      * @param clientJars of another build than this one, or none
+     * @param jvmOptions further options for the client's JVM
      */
     static SystemUnderLoad start(
-            PeerSystem system, Servers servers, List<Path> clientJars, Comparison.Settings settings)
+            PeerSystem system,
+            Servers servers,
+            List<Path> clientJars,
+            List<String> jvmOptions,
+            Comparison.Settings settings)
             throws IOException {
         SystemUnderLoad started = null;
         try {
             LoadProcess worker =
                     LoadProcess.start(
                             "the load",
-                            Stream.concat(Stream.of("-Xmx1g"), system.jvmOptions().stream())
+                            Stream.of(List.of("-Xmx1g"), system.jvmOptions(), jvmOptions)
+                                    .flatMap(List::stream)
                                     .toList(),
                             Worker.class,
                             arguments(system, servers, settings),

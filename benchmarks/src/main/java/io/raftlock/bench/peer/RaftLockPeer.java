@@ -5,15 +5,20 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionListener;
+import io.raftlock.client.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /** raft-lock: locks owned by threads, or by grants. */
 public final class RaftLockPeer implements Peer {
+    /** If this system property names the file of a CA, clients use TLS. */
+    public static final String CA_PROPERTY = "raftlock.bench.ca";
+
     private final List<String> endpoints;
     private final RaftLockClient client;
     private volatile @Nullable KeepAlives keepAlives;
@@ -40,6 +45,10 @@ public final class RaftLockPeer implements Peer {
                 RaftLockClient.builder()
                         .endpoints(endpoints.toArray(String[]::new))
                         .clientName(clientName);
+        String ca = System.getProperty(CA_PROPERTY);
+        if (ca != null) {
+            builder = builder.tls(TlsOptions.defaults().authority(Path.of(ca)));
+        }
         return new RaftLockPeer(endpoints, options.apply(builder).build());
     }
 
