@@ -1,8 +1,12 @@
 package io.raftlock.bench.scale;
 
 import io.raftlock.bench.load.LoadFailure;
+import io.raftlock.bench.peer.RaftLockPeer;
+import io.raftlock.client.LockGrant;
+import io.raftlock.harness.host.Await;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.regex.Pattern;
 
 /** Locks that are held, and what snapshots and starts of nodes take with them. */
@@ -17,6 +21,7 @@ record LocksScenario(int locks) implements Scenario {
     private static final String SNAPSHOTS_OFTEN = "snapshot:\n  interval: 15s\n  margin: 0\n";
 
     private static final Pattern LOADED = Pattern.compile("Snapshot loaded at entry");
+    private static final Pattern TAKEN = Pattern.compile("Snapshot taken at entry");
 
     @Override
     public String name() {
@@ -111,12 +116,31 @@ record LocksScenario(int locks) implements Scenario {
                 RESTART_SECONDS_WANTED);
         long loads = loads(nodes, follower);
         nodes.stop(follower);
-        nodes.disk(follower).empty();
+        truncateLeadersLog(nodes);
         double seconds = nodes.start(follower);
-        if (loads(nodes, follower) == loads) {
-            throw new LoadFailure("a node with an empty disk got no snapshot from the leader");
+        // It loads its own snapshot first.
+        if (loads(nodes, follower) < loads + 2) {
+            throw new LoadFailure("a node that had fallen behind got no snapshot from the leader");
         }
-        part.add("start of a follower with an empty disk by the leader's snapshot", seconds, "s");
+        part.add("restart of a follower that needs the leader's snapshot", seconds, "s");
+    }
+
+    /** Adds entries until the log, which goes back to the previous snapshot, has only new ones. */
+    private static void truncateLeadersLog(Nodes nodes) throws InterruptedException {
+        int leader = nodes.awaitLeader();
+        long wanted = TAKEN.matcher(nodes.log(leader)).results().count() + 3;
+        try (RaftLockPeer peer = RaftLockPeer.connect(nodes.endpoints(), "scale")) {
+            Await.until(
+                    "the leader has truncated its log",
+                    Duration.ofMinutes(3),
+                    () -> {
+                        peer.client()
+                                .lock("scale/truncate")
+                                .tryAcquire(Duration.ZERO)
+                                .ifPresent(LockGrant::close);
+                        return TAKEN.matcher(nodes.log(leader)).results().count() >= wanted;
+                    });
+        }
     }
 
     private static long loads(Nodes nodes, int node) throws IOException {

@@ -7,7 +7,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
  * @param folder that its configuration names
  */
 record NodeDisk(Path folder) {
-    private static final String LOG = "log";
     private static final String SNAPSHOTS = "snapshot";
     private static final String HISTORY = "history";
 
@@ -40,13 +38,6 @@ record NodeDisk(Path folder) {
     /** Whether a snapshot is being written, or fetched. */
     boolean isSnapshotUnfinished() {
         return Files.exists(folder.resolve(SNAPSHOTS).resolve(UNFINISHED));
-    }
-
-    /** Takes the log and the snapshots away from a node that does not run, and leaves its vote. */
-    void empty() throws IOException {
-        for (String part : List.of(LOG, SNAPSHOTS)) {
-            Folders.empty(folder.resolve(part));
-        }
     }
 
     /** Deletes all of a node that never runs again. */

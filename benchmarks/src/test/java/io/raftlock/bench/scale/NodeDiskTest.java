@@ -11,7 +11,7 @@ import java.nio.file.Path;
 
 class NodeDiskTest {
     @Test
-    void anEmptiedDiskHasItsVoteAndItsFolders(@TempDir Path folder) throws IOException {
+    void aDiskCountsItsFilesUntilItIsDeleted(@TempDir Path folder) throws IOException {
         write(folder.resolve("log/000001.log"), 10);
         write(folder.resolve("snapshot/snapshot_7/state"), 20);
         write(folder.resolve("snapshot/temp/state"), 5);
@@ -21,12 +21,10 @@ class NodeDiskTest {
         assertThat(disk.snapshotBytes()).isEqualTo(25);
         assertThat(disk.isSnapshotUnfinished()).isTrue();
 
-        disk.empty();
+        disk.delete();
 
-        assertThat(disk.bytes()).isEqualTo(3);
+        assertThat(disk.bytes()).isZero();
         assertThat(disk.isSnapshotUnfinished()).isFalse();
-        assertThat(folder.resolve("log")).isEmptyDirectory();
-        assertThat(folder.resolve("snapshot")).isEmptyDirectory();
     }
 
     private static void write(Path file, int bytes) throws IOException {
