@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -33,7 +32,7 @@ public final class ClusterGate<A> {
 
     private final ClusterPin pin;
     private final Network<A> network;
-    private final BooleanSupplier mayChangeCluster;
+    private final Client client;
     private final List<Runnable> awaitingSurvey = new ArrayList<>();
     private final Map<A, Voucher> vouchers = new HashMap<>();
     private @Nullable ClusterSurvey<A> runningSurvey;
@@ -70,15 +69,29 @@ public final class ClusterGate<A> {
         void ended(@Nullable IdentifiedNode node);
     }
 
-    /**
-     * Creates a gate.
-     *
-     * @param mayChangeCluster whether the client has stopped relying on its cluster
-     */
-    public ClusterGate(ClusterPin pin, Network<A> network, BooleanSupplier mayChangeCluster) {
+    /** What depends on the cluster. The defaults are those of a client that holds no locks. */
+    public interface Client {
+        /** Whether the client's own cluster is serving it, and so has not been replaced. */
+        default boolean isServed() {
+            return false;
+        }
+
+        default boolean hasLiveLease() {
+            return false;
+        }
+
+        /**
+         * Called when the client must stop relying on its locks.
+         *
+         * @param isFollowed whether the gate has moved to the new cluster
+         */
+        default void clusterReplaced(boolean isFollowed) {}
+    }
+
+    public ClusterGate(ClusterPin pin, Network<A> network, Client client) {
         this.pin = pin;
         this.network = network;
-        this.mayChangeCluster = mayChangeCluster;
+        this.client = client;
     }
 
     /**
@@ -88,6 +101,9 @@ public final class ClusterGate<A> {
      */
     public void judge(A address, IdentifiedNode node, Consumer<Optional<String>> verdict) {
         Runnable decide = () -> verdict.accept(objection(address, node.cluster()));
+        if (pin.isNamedAsPredecessorBy(node.cluster()) && !client.isServed()) {
+            client.clusterReplaced(false);
+        }
         if (!needsSurvey(node.cluster())) {
             decide.run();
             return;
@@ -125,9 +141,7 @@ public final class ClusterGate<A> {
 
     private boolean needsSurvey(ClusterIdentity cluster) {
         return pin.isSet()
-                ? cancelPause == null
-                        && pin.mayBeReplacedBy(cluster)
-                        && mayChangeCluster.getAsBoolean()
+                ? cancelPause == null && pin.mayBeReplacedBy(cluster) && !client.isServed()
                 : !pin.expectsId() && !cluster.id().isEmpty() && pin.mismatch(cluster).isEmpty();
     }
 
@@ -189,7 +203,7 @@ public final class ClusterGate<A> {
     }
 
     private void followIfReplaced(ClusterSurvey<A> survey) {
-        if (!mayChangeCluster.getAsBoolean() || survey.clusters().stream().anyMatch(pin::isSetTo)) {
+        if (client.isServed() || survey.clusters().stream().anyMatch(pin::isSetTo)) {
             return;
         }
         List<ClusterIdentity> successors =
@@ -200,13 +214,20 @@ public final class ClusterGate<A> {
                 .or(
                         () ->
                                 successors.stream()
-                                        .filter(
-                                                cluster ->
-                                                        !pin.expectsId()
-                                                                && survey.occupiesEndpoints(
-                                                                        cluster, pin.mostMembers()))
+                                        .filter(each -> hasTakenOver(each, survey))
                                         .findFirst())
-                .ifPresent(pin::follow);
+                .ifPresent(
+                        successor -> {
+                            pin.follow(successor);
+                            client.clusterReplaced(true);
+                        });
+    }
+
+    /** A single node may be a foreign one at a reused address, so it must not end a lease. */
+    private boolean hasTakenOver(ClusterIdentity cluster, ClusterSurvey<A> survey) {
+        return !pin.expectsId()
+                && survey.occupiesEndpoints(cluster, pin.mostMembers())
+                && (survey.nodeCount(cluster) > 1 || !client.hasLiveLease());
     }
 
     /** Abandons any survey, along with the verdicts that wait for it. */

@@ -155,13 +155,20 @@ public final class ClusterPin {
                 && !pinned.predecessors().contains(cluster.id());
     }
 
-    /** Whether the cluster was restored from the pinned one, or from the same data as that one. */
-    boolean isPredecessorOf(ClusterIdentity cluster) {
+    /** Whether the cluster says that it was restored or recovered from the pinned one. */
+    boolean isNamedAsPredecessorBy(ClusterIdentity cluster) {
         List<String> predecessors = cluster.predecessors();
         return pinned != null
+                && mayBeReplacedBy(cluster)
                 && (predecessors.contains(pinned.id())
-                        || !Collections.disjoint(predecessors, pinned.disks())
-                        || !Collections.disjoint(predecessors, pinned.predecessors()));
+                        || !Collections.disjoint(predecessors, pinned.disks()));
+    }
+
+    /** Whether the cluster was restored from the pinned one, or from the same data as that one. */
+    boolean isPredecessorOf(ClusterIdentity cluster) {
+        return isNamedAsPredecessorBy(cluster)
+                || (pinned != null
+                        && !Collections.disjoint(cluster.predecessors(), pinned.predecessors()));
     }
 
     /** Moves to the cluster that has replaced the pinned one. */

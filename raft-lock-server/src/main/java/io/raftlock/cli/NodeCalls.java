@@ -87,7 +87,7 @@ final class NodeCalls implements AutoCloseable {
         this.settings = settings;
         dialer = new NodeDialer(loop, settings.tls(), settings.isTlsOptional());
         pin = new ClusterPin(settings.cluster(), LOG::warn);
-        gate = new ClusterGate<>(pin, new Probes(), () -> true);
+        gate = new ClusterGate<>(pin, new Probes(), new ClusterGate.Client() {});
     }
 
     @Nullable Login login() {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -88,7 +89,9 @@ class ClusterIdentityTest extends SimulatedClient {
                 grant(
                         build(builder().credentials(new Credentials("billing", "secret")), 1)
                                 .lock("k"));
+        loop.advance(TTL);
         cluster.killAll();
+        loop.advance(ROUND_TRIP);
         assign(2, NAME, OTHER);
         loop.advance(Duration.ofSeconds(3));
         cluster.restart(0);
@@ -177,16 +180,47 @@ class ClusterIdentityTest extends SimulatedClient {
 
     @ParameterizedTest
     @ValueSource(strings = {OWN, "disk of " + OWN})
-    void aSuccessorIsFollowedOnceTheLeaseHasEnded(String predecessor) {
-        grant();
+    void aSuccessorEndsTheHoldsAtOnceAndIsFollowed(String predecessor) {
+        LockGrant grant = grant();
         loseTheCluster();
         assign(1, NAME, OTHER, predecessor);
         cluster.elect(1);
-        loop.advance(TTL.dividedBy(2));
-        assertOnlyIdentified(1);
+        loop.advance(Duration.ofSeconds(1));
 
+        assertThat(valueOf(grant.lost().toCompletableFuture()))
+                .isEqualTo(LossReason.SESSION_EXPIRED);
         assertThat(acquires(client)).isTrue();
         assertThat(log.lines()).last().asString().contains("following", "restore");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 3, false", "3, 2, false", "3, 1, true", "1, 3, true"})
+    void aNewBootstrapEndsTheHoldsUnlessItCouldBeOneForeignNode(
+            int endpoints, int nodes, boolean staysHeld) {
+        RaftLockClient running =
+                build(builder().endpoints(Arrays.copyOf(cluster.endpoints(), endpoints)), 1);
+        LockGrant grant = grant(running.lock("k"));
+        loseTheCluster();
+        for (int node = 0; node < nodes; node++) {
+            assign(node, NAME, OTHER);
+        }
+        cluster.elect(0);
+        loop.advance(Duration.ofSeconds(2));
+
+        assertThat(grant.isHeld()).isEqualTo(staysHeld);
+    }
+
+    @Test
+    void aCopyOfTheClusterCostsNoLockWhileTheOriginalServes() {
+        LockGrant grant = grant();
+        cluster.kill(1);
+        cluster.kill(2);
+        loop.advance(ROUND_TRIP);
+        assign(2, NAME, OTHER, OWN);
+        loop.advance(TTL.multipliedBy(3));
+
+        assertOnlyIdentified(2);
+        assertThat(grant.isHeld()).isTrue();
     }
 
     @Test

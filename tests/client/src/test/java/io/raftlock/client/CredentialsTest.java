@@ -98,7 +98,8 @@ class CredentialsTest extends SimulatedClient {
     void aClientWithoutCredentialsDoesNotAskForItsUser() {
 
         grant();
-        assertThat(cluster.count(Request.DescribeCaller.class)).isZero();
+        assertThat(cluster.nodes.get(0).received)
+                .noneMatch(Request.DescribeCaller.class::isInstance);
     }
 
     @Test

@@ -58,6 +58,7 @@ class LeaderElectionTest extends SimulatedClient {
 
     /** What the client with this session sends does not arrive. */
     private void cutOff(Set<SessionId> sessions) {
+        cluster.cutOffSessions = sessions;
         cluster.requestArrives =
                 request ->
                         !(request instanceof Request.KeepAlive keepAlive

@@ -3,6 +3,8 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.internal.link.Address;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,7 +53,9 @@ class LeaderSearchTest extends SimulatedClient {
             cluster.connects.clear();
             cluster.cutConnections();
             loop.advance(Duration.ofSeconds(1));
-            assertThat(cluster.connects).containsExactly(cluster.nodes.get(0).address);
+            assertThat(cluster.connects)
+                    .startsWith(cluster.nodes.get(0).address)
+                    .hasSizeLessThan(3);
         }
     }
 
@@ -146,94 +150,75 @@ class LeaderSearchTest extends SimulatedClient {
         assertThat(valueOf(future).isHeld()).isTrue();
     }
 
-    @Test
-    void aLeaderThatHandsOverIsGivenTimeToNameItsSuccessor() {
-        cluster.nodes.get(1).hint = "";
-        cluster.nodes.get(2).hint = "";
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aLeaderThatHandsOverIsGivenTimeToNameItsSuccessor(int successor) {
         openSession();
+        loop.advance(TTL);
         cluster.elect(-1);
         cluster.connects.clear();
         CompletableFuture<LockGrant> future = lock.acquireAsync();
-        loop.advance(Duration.ofMillis(140));
+        loop.advance(Duration.ofMillis(500));
         assertThat(cluster.connects).isEmpty();
-        cluster.elect(2);
+
+        cluster.elect(successor);
         cluster.nodes.get(0).nameLeader();
+
         assertThat(timeUntilDone(future, TTL)).isLessThan(Duration.ofMillis(15));
-        assertThat(cluster.connects).containsExactly(cluster.nodes.get(2).address);
+        assertThat(cluster.connects).isSubsetOf(cluster.nodes.get(successor).address);
     }
 
-    /** The leader steps down without a successor, and names one 10 ms later. */
-    private void handOver() {
-        loop.advance(Duration.ofMillis(10));
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aNodeThatIsNamedBeforeItLeadsIsGivenTimeToBegin(int successor) {
+        openSession();
+        loop.advance(TTL);
         cluster.elect(-1);
         cluster.connects.clear();
-        loop.advance(Duration.ofMillis(10));
-        cluster.elect(2);
-        cluster.nodes.get(0).nameLeader();
-    }
-
-    @Test
-    void anIdleClientLetsOthersReachTheSuccessorFirstAlthoughTheOldLeaderExits() {
-        openSession();
-        handOver();
-        loop.advance(Duration.ofMillis(10));
-        cluster.kill(0);
-        loop.advance(Duration.ofMillis(520));
-        assertThat(cluster.connects).isEmpty();
-        loop.advance(Duration.ofMillis(600));
-        assertThat(cluster.connects).containsExactly(cluster.nodes.get(2).address);
-    }
-
-    @Test
-    void aKeepAliveEndsThatWait() {
-        openSession();
-        // Opening the session took one second of the period.
-        loop.advance(PERIOD.minusMillis(1_300));
-        handOver();
-        loop.advance(Duration.ofMillis(400));
-        assertThat(cluster.connects).containsExactly(cluster.nodes.get(2).address);
-    }
-
-    @Test
-    void anAcquireEndsThatWait() {
-        openSession();
-        handOver();
-        loop.advance(Duration.ofMillis(10));
-        assertThat(timeUntilDone(lock.acquireAsync(), TTL)).isLessThan(Duration.ofMillis(20));
-    }
-
-    @Test
-    void aReleaseEndsThatWait() {
-        CompletableFuture<LockGrant> future = lock.acquireAsync();
-        timeUntilDone(future, TTL);
-        LockGrant grant = valueOf(future);
-        handOver();
-        loop.advance(Duration.ofMillis(10));
-        assertThat(timeUntilDone(grant.releaseAsync(), TTL)).isLessThan(Duration.ofMillis(20));
-    }
-
-    @Test
-    void aNodeThatIsNamedBeforeItLeadsIsGivenTimeToBegin() {
-        openSession();
-        cluster.elect(-1);
-        cluster.connects.clear();
-        cluster.nodes.get(0).hint = cluster.nodes.get(2).address.toString();
+        cluster.nodes.get(0).hint = cluster.nodes.get(successor).address.toString();
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofMillis(140));
-        cluster.elect(2);
-        cluster.nodes.get(2).nameLeader();
+        cluster.elect(successor);
         assertThat(timeUntilDone(future, TTL)).isLessThan(Duration.ofMillis(10));
-        assertThat(cluster.connects).containsExactly(cluster.nodes.get(2).address);
+        assertThat(cluster.connects).isSubsetOf(cluster.nodes.get(successor).address);
     }
 
     @Test
-    void aLeaderThatLostItsPlaceAndHearsNothingIsLeftSoon() {
-        openSession();
+    void withoutASpareALeaderThatLostItsPlaceAndHearsNothingIsLeftSoon() throws Exception {
+        thread.call(() -> client.describe("k"));
+        loop.advance(TTL);
+        assertThat(cluster.connections()).isOne();
         cluster.elect(-1);
         cluster.connects.clear();
         lock.acquireAsync();
         loop.advance(Duration.ofMillis(170));
-        assertThat(cluster.connects).hasSize(1);
+        assertThat(cluster.connects).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2_000, 2_500, 3_000})
+    void aRoundTripThatJumpsCostsNoLock(long millis) {
+        List<LockGrant> grants = grantsOfManyClients();
+
+        cluster.extraNanos = request -> Duration.ofMillis(millis).toNanos();
+        cluster.nodes.forEach(node -> node.connectDelay = Duration.ofMillis(millis));
+        loop.advance(TTL.multipliedBy(3));
+
+        assertThat(grants).allMatch(LockGrant::isHeld);
+        assertThat(cluster.count(Request.Attach.class)).isZero();
+    }
+
+    @Test
+    void aKeepAliveDoesNotWaitForTheAnswerToAttach() {
+        LockGrant grant = grant();
+        cluster.responseWaits = (response, push) -> response instanceof Response.Attached;
+        long keepAlives = cluster.count(Request.KeepAlive.class);
+
+        cluster.cutConnections();
+        loop.advance(Duration.ofMillis(100));
+
+        assertThat(cluster.count(Request.KeepAlive.class)).isEqualTo(keepAlives + 1);
+        assertThat(grant.isHeld()).isTrue();
     }
 
     @Test
@@ -269,7 +254,7 @@ class LeaderSearchTest extends SimulatedClient {
 
         assertThat(timeUntilDone(future, Duration.ofMinutes(1))).isLessThan(delay.plusMillis(50));
         assertThat(valueOf(future).isHeld()).isTrue();
-        assertThat(cluster.connections()).isOne();
+        assertThat(cluster.connections()).isEqualTo(2);
     }
 
     @ParameterizedTest
@@ -313,7 +298,8 @@ class LeaderSearchTest extends SimulatedClient {
 
         assertThat(grants.stream().filter(LockGrant::isHeld).count()).isEqualTo(grants.size());
         assertThat(cluster.nodes.get(1).connections).hasSameSizeAs(grants);
-        assertThat(cluster.nodes.get(2).connections).isEmpty();
+        assertThat(cluster.nodes.get(2).connections).hasSameSizeAs(grants);
+        assertThat(cluster.nodes.get(0).connections).isEmpty();
     }
 
     @ParameterizedTest
@@ -328,7 +314,7 @@ class LeaderSearchTest extends SimulatedClient {
         loop.advance(TTL.multipliedBy(2));
 
         assertThat(grants.stream().filter(LockGrant::isHeld).count()).isEqualTo(grants.size());
-        assertThat(cluster.connections()).isEqualTo(grants.size());
+        assertThat(cluster.connections()).isEqualTo(2 * grants.size());
     }
 
     @Test
@@ -406,13 +392,14 @@ class LeaderSearchTest extends SimulatedClient {
     }
 
     @Test
-    void ofTheNodesThatWereTriedOnlyTheOneThatAnsweredKeepsItsConnection() {
+    void ofTheNodesThatWereTriedOnlyTheLeaderAndASpareKeepTheirConnections() {
         cluster.nodes.forEach(node -> node.silent = true);
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(2));
-        assertThat(cluster.connections()).isGreaterThan(1);
+        assertThat(cluster.connections()).isBetween(3, 4);
         cluster.speakAgain();
         timeUntilDone(future, TTL);
-        assertThat(cluster.connections()).isEqualTo(1);
+        loop.advance(PERIOD);
+        assertThat(cluster.connections()).isEqualTo(2);
     }
 }

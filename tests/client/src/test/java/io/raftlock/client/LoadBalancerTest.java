@@ -216,18 +216,16 @@ class LoadBalancerTest extends SimulatedClient {
     }
 
     @Test
-    void sessionAffinityIsNamedAsTheCause() {
+    void aFollowerThatDoesNotRelayIsNamedAsTheCause() {
         pick = () -> 1;
         CompletableFuture<Optional<LockGrant>> tried =
                 lockOfNewClient(1).tryAcquireAsync(Duration.ZERO);
         loop.advance(REQUEST_TIMEOUT.plusSeconds(1));
         assertThat(failureOf(tried))
                 .isInstanceOf(ClusterUnavailableException.class)
-                .hasMessageContaining("always leads to the follower 10.0.0.2:2")
-                .hasMessageContaining("the leader at 10.0.0.1:1 is unreachable")
-                .hasMessageContaining("port-forward")
-                .hasMessageContaining("session affinity");
-        assertThat(connects).isLessThan(45);
+                .hasMessageContaining("does not relay to the leader at 10.0.0.1:1")
+                .hasMessageContaining("upgrade the nodes");
+        assertThat(connects).isLessThan(70);
     }
 
     @ParameterizedTest
@@ -239,7 +237,8 @@ class LoadBalancerTest extends SimulatedClient {
         assertThat(timeUntilDone(future, TTL)).isLessThan(Duration.ofMillis(700));
         loop.advance(TTL.multipliedBy(2));
         assertThat(valueOf(future).isHeld()).isTrue();
-        assertThat(cluster.connections()).isEqualTo(1);
+        assertThat(cluster.nodes.get(0).connections).hasSize(1);
+        assertThat(cluster.connections()).isEqualTo(2);
     }
 
     @Test

@@ -40,6 +40,9 @@ final class ScriptedCluster implements Transport, Scheduler {
 
     private static final Pattern ANSWERED_UP_TO = Pattern.compile("answeredUpTo=\\d+");
 
+    /** The call id of requests that no client has sent. */
+    private static final long UNASKED = -1;
+
     final VirtualServer server;
 
     /** Where clients have broken the protocol. */
@@ -64,6 +67,9 @@ final class ScriptedCluster implements Transport, Scheduler {
 
     /** Says of each request whether it arrives. */
     Predicate<Request> requestArrives = request -> true;
+
+    /** No request arrives on a connection that is attached to one of these. */
+    Set<SessionId> cutOffSessions = Set.of();
 
     /** Says of each response, with whether it is a push, whether it arrives. */
     BiPredicate<Response, Boolean> responseArrives = (response, push) -> true;
@@ -333,8 +339,13 @@ final class ScriptedCluster implements Transport, Scheduler {
         private Node node;
         private boolean closed;
         private long lastCallId;
+        private int agreedVersion = ProtocolLimits.VERSION;
         private VirtualNode<MemoryLog>.Connection served;
         private SessionId session;
+
+        /** A keep-alive may follow Attach at once. */
+        private SessionId attaching;
+
         private int underWay;
 
         Wire(Listener listener) {
@@ -369,16 +380,19 @@ final class ScriptedCluster implements Transport, Scheduler {
             if (lastCallId == 0 && !(frame.request() instanceof Request.Hello)) {
                 violations.add("no greeting before " + frame);
             }
-            if (frame.request().requiredVersion() > version) {
+            if (frame.request().requiredVersion() > agreedVersion) {
                 violations.add("request that the node does not know: " + frame);
             }
-            if (version == 1 && frame.knownMembers() != RequestFrame.NOT_ASKED) {
+            if (agreedVersion == 1 && frame.knownMembers() != RequestFrame.NOT_ASKED) {
                 violations.add("optional field on a connection of version 1: " + frame);
             }
-            if (frame.request() instanceof Request.Numbered numbered) {
+            if (frame.request() instanceof Request.Attach attach) {
+                attaching = attach.session();
+            } else if (frame.request() instanceof Request.Numbered numbered) {
                 checkAttached(numbered.session(), frame);
                 checkNumbers(numbered);
-            } else if (frame.request() instanceof Request.KeepAlive keepAlive) {
+            } else if (frame.request() instanceof Request.KeepAlive keepAlive
+                    && !keepAlive.session().equals(attaching)) {
                 checkAttached(keepAlive.session(), frame);
             }
             lastCallId = frame.callId();
@@ -416,7 +430,8 @@ final class ScriptedCluster implements Transport, Scheduler {
         }
 
         private void arrive(RequestFrame frame) {
-            if (node.up && !node.silent && requestArrives.test(frame.request())) {
+            boolean isCutOff = session != null && cutOffSessions.contains(session);
+            if (node.up && !node.silent && !isCutOff && requestArrives.test(frame.request())) {
                 received.add(frame.request());
                 node.received.add(frame.request());
                 lastArrivalNanos = loop.nanoTime();
@@ -433,6 +448,7 @@ final class ScriptedCluster implements Transport, Scheduler {
                 deliver(new ResponseFrame(frame.callId(), canned));
             } else if (request instanceof Request.Hello hello) {
                 int newest = Math.min(hello.maxVersion(), version);
+                agreedVersion = newest;
                 if (newest >= Request.Kind.AUTHENTICATE.version()
                         && !node.identity.equals(ClusterIdentity.UNKNOWN)) {
                     deliver(new ResponseFrame(ResponseFrame.PUSH, node.identity));
@@ -449,13 +465,15 @@ final class ScriptedCluster implements Transport, Scheduler {
                 served.receive(frame);
             } else {
                 deliver(new ResponseFrame(frame.callId(), node.answerWithoutMajority(request)));
+                // The server would close the connection as idle.
+                served.receive(new RequestFrame(0, UNASKED, new Request.DescribeRedisPort()));
             }
         }
 
         /** Passes on what the server writes, as if this connection's node had. */
         private void fromServer(ResponseFrame frame) {
             Response response = frame.response();
-            if (frame.isPush() && !node.hasServer) {
+            if (frame.callId() == UNASKED || (frame.isPush() && !node.hasServer)) {
                 return;
             }
             if (response instanceof Response.Welcome welcome) {

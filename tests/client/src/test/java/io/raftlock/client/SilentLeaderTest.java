@@ -40,7 +40,9 @@ class SilentLeaderTest extends SimulatedClient {
         assertThat(timeUntilDone(other, TTL)).isLessThan(Duration.ofMillis(30));
         assertThat(valueOf(other).isHeld()).isTrue();
         assertThat(held.isHeld()).isTrue();
-        assertThat(cluster.connections()).isOne();
+        loop.advance(TTL);
+        assertThat(cluster.nodes.get(0).connections).isEmpty();
+        assertThat(cluster.connections()).isEqualTo(2);
     }
 
     @ParameterizedTest
@@ -67,16 +69,16 @@ class SilentLeaderTest extends SimulatedClient {
     }
 
     @Test
-    void aSlowLeaderIsKeptAndCostsOneExtraConnectionUntilItRecovers() {
+    void aSlowLeaderIsKeptAndCostsNoConnection() {
         long attaches = cluster.count(Request.Attach.class);
 
         acquireFromSlowLeader();
 
-        assertThat(cluster.connects).hasSize(1);
+        assertThat(cluster.connects).isEmpty();
         assertThat(cluster.count(Request.Describe.class)).as("requests that need a right").isZero();
         assertThat(cluster.count(Request.Attach.class)).isEqualTo(attaches);
         loop.advance(TTL);
-        assertThat(cluster.connections()).isOne();
+        assertThat(cluster.connections()).isEqualTo(2);
     }
 
     @Test

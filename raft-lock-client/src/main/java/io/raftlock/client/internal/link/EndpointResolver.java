@@ -25,6 +25,9 @@ import java.util.function.Consumer;
  * case-sensitive and DNS is not, so each look-up bypasses the cache by varying the case of the
  * name.
  *
+ * <p>A name keeps its last addresses while look-ups fail or are slow. That is safe even if an
+ * address has been reassigned, because the cluster of each connection is checked.
+ *
  * <p>Netty's own resolver is not used, because it would add a dependency to every application.
  */
 final class EndpointResolver {
@@ -42,9 +45,6 @@ final class EndpointResolver {
 
     /** How long to wait for the name service before using its previous answer. */
     private static final long SLOW_LOOKUP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-    /** How long a result may be reused. The address may later be reassigned to another host. */
-    private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** An address that was tried this recently is ordered after the name's other addresses. */
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -69,7 +69,7 @@ final class EndpointResolver {
     /**
      * Resolves a name.
      *
-     * @param callback receives the addresses, later and on the loop; none if the name is unknown
+     * @param callback receives the addresses, later and on the loop; none if the name never had any
      */
     void resolve(String host, Consumer<List<InetAddress>> callback) {
         if (names.size() == MAX_NAMES && !names.containsKey(host)) {
@@ -137,7 +137,6 @@ final class EndpointResolver {
         private final List<Consumer<List<InetAddress>>> waiters = new ArrayList<>();
 
         private List<InetAddress> cachedAddresses = List.of();
-        private long cachedNanos;
         private int nextVariant;
         private boolean isLookingUp;
 
@@ -174,7 +173,6 @@ final class EndpointResolver {
             }
         }
 
-        /** Old addresses are better than none, since each connection's cluster is checked. */
         private void answerWithoutLookUp() {
             if (!isLookingUp) {
                 answerWaiters(cachedAddresses);
@@ -192,9 +190,10 @@ final class EndpointResolver {
 
         private void onResolved(List<InetAddress> addresses) {
             isLookingUp = false;
-            cachedAddresses = addresses;
-            cachedNanos = loop.nanoTime();
-            answerWaiters(addresses);
+            if (!addresses.isEmpty()) {
+                cachedAddresses = addresses;
+            }
+            answerWaiters(cachedAddresses);
         }
 
         private void answerWaiters(List<InetAddress> addresses) {
@@ -204,7 +203,7 @@ final class EndpointResolver {
         }
 
         private void useCached(Consumer<List<InetAddress>> callback) {
-            if (loop.nanoTime() - cachedNanos < REUSE_NANOS && waiters.remove(callback)) {
+            if (waiters.remove(callback)) {
                 callback.accept(leastRecentlyTriedFirst(cachedAddresses));
             }
         }

@@ -5,78 +5,54 @@ import io.raftlock.protocol.ProtocolLimits;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The nodes that a client knows: those configured, and those learned from other nodes. Owned by the
- * loop; any thread may read {@link #failures}.
+ * The addresses that a client knows: those configured, and those learned from nodes. They take
+ * turns to be dialed. Owned by the loop; any thread may read {@link #failures}.
  *
  * <p>A <i>front</i> is a configured address that the cluster has not reported as a member's
  * address. It may stand in front of several nodes, as a load balancer or a DNS name with several
  * addresses does.
  */
 public final class Endpoints {
-    private static final int MAX_LEARNED_NODES = ProtocolLimits.MAX_ADDRESSES;
-
-    /** The number of round-robin passes that skip a node after consecutive failures. */
-    private static final int SKIPPED_ROUNDS_IF_FAILING = 3;
-
-    /**
-     * The number of round-robin passes that skip a node if the member list suggests that it is gone
-     * or unreachable.
-     */
-    private static final int SKIPPED_ROUNDS_IF_UNREACHABLE = 7;
-
-    /**
-     * After this many connections to the same node, and none to another, a front is considered
-     * <i>pinned</i>: it always leads to that node.
-     */
-    private static final int HANDSHAKES_UNTIL_PINNED = 8;
+    /** How many turns an address misses if it keeps failing, or is unlikely to be reachable. */
+    private static final int MISSED_TURNS = 4;
 
     private final int configuredCount;
+    private final RandomGenerator random;
 
     /** The configured nodes, followed by the learned ones, newest last. Immutable. */
     private volatile List<Node> nodes;
 
-    private int position;
-    private int frontPosition;
-    private int alternativePosition;
+    private double currentTurn;
+    private int memberCount;
 
-    /**
-     * The last failure at an address.
-     *
-     * @param isReachable whether the node responded, and was merely busy
-     */
-    private record Failure(String reason, boolean isReachable, long whenNanos) {}
-
-    private static final class Node {
+    private final class Node {
         private final Address address;
-        private volatile @Nullable Failure failure;
+        private volatile @Nullable String problem;
 
-        /** Whether the member list suggests that the node is gone or unreachable. */
-        private boolean isProbablyUnreachable;
+        private double turn = currentTurn;
 
-        private int roundsToSkip;
+        /** Whether connections keep failing, or the member list suggests that they will. */
+        private boolean isUnlikely;
+
+        private boolean hasFailed;
         private boolean isMember;
+        private boolean isBusy;
 
         /** Whether the last attempt failed or found no leader. A late handshake does not count. */
         private boolean cannotServe;
 
-        /** The id of the node that last responded at this address. */
-        private String nodeId = "";
-
-        private int handshakes;
-
-        /** Whether different nodes have responded at this address. */
+        private @Nullable String nodeId;
         private boolean leadsToSeveralNodes;
-
-        /** Why the leader was not reached through this front, although a node responded. */
-        private volatile @Nullable String missedLeaderReason;
 
         Node(Address address) {
             this.address = address;
@@ -84,255 +60,200 @@ public final class Endpoints {
 
         @Override
         public String toString() {
-            Failure lastFailure = failure;
-            String reason = lastFailure == null ? missedLeaderReason : lastFailure.reason;
-            return reason == null ? address.toString() : address + " (" + reason + ")";
-        }
-
-        boolean isPinned() {
-            return !leadsToSeveralNodes && handshakes >= HANDSHAKES_UNTIL_PINNED;
+            String text = problem;
+            return text == null ? address.toString() : address + " (" + text + ")";
         }
     }
 
     public Endpoints(List<Address> addresses, RandomGenerator random) {
+        this.random = random;
         this.nodes = addresses.stream().distinct().map(Node::new).toList();
         this.configuredCount = nodes.size();
         // Clients with the same configuration should not all start with the same node.
-        this.position = random.nextInt(nodes.size());
-        this.alternativePosition = position;
+        int last = random.nextInt(configuredCount);
+        for (int place = 1; place <= configuredCount; place++) {
+            nodes.get((last + place) % configuredCount).turn = (double) place / configuredCount;
+        }
     }
 
     /**
-     * Returns the next node in round-robin order. Nodes that are probably gone are returned less
-     * often.
+     * Returns the address whose turn it is. One that is taken is passed over, unless it is a front
+     * and the best chance of reaching another node.
      */
-    Address next() {
-        List<Node> snapshot = nodes;
-        while (true) {
-            position = (position + 1) % snapshot.size();
-            Node node = snapshot.get(position);
-            if (node.roundsToSkip == 0) {
-                return node.address;
-            }
-            node.roundsToSkip--;
-        }
+    Optional<Address> next(Predicate<Address> isTaken, Predicate<Address> isWanted) {
+        boolean areAllTaken = configured().allMatch(node -> isTaken.test(node.address));
+        Predicate<Node> mayLeadElsewhere =
+                node -> isFront(node.address) && (areAllTaken || node.leadsToSeveralNodes);
+        Optional<Node> next =
+                nodes.stream()
+                        .filter(node -> isWanted.test(node.address))
+                        .filter(mayLeadElsewhere.or(node -> !isTaken.test(node.address)))
+                        .min(Comparator.comparingDouble(node -> node.turn));
+        next.ifPresent(
+                node -> {
+                    currentTurn = Math.max(currentTurn, node.turn);
+                    node.turn = currentTurn + 1;
+                });
+        return next.map(node -> node.address);
     }
 
-    /** Returns the next front in round-robin order, or the next node if there is no front. */
-    Address nextFront() {
-        List<Node> fronts = nodes.stream().filter(node -> isFront(node.address)).toList();
-        if (fronts.isEmpty()) {
-            return next();
-        }
-        frontPosition = (frontPosition + 1) % fronts.size();
-        return fronts.get(frontPosition).address;
+    /** Gives the address the next turn. */
+    void prefer(Address address) {
+        find(address).ifPresent(node -> node.turn = Double.NEGATIVE_INFINITY);
     }
 
-    /**
-     * Returns an address at which a different node may be reached, or null if there is none. This
-     * can be the given address itself, if it is a front.
-     */
-    @Nullable Address alternativeTo(Address address) {
-        Node node = find(address);
-        List<Node> others = nodes.stream().filter(hasAddress(address).negate()).toList();
-        if (node != null && isFront(address) && (node.leadsToSeveralNodes || others.isEmpty())) {
-            return address;
-        }
-        List<Node> preferredNodes =
-                others.stream().filter(other -> !other.isProbablyUnreachable).toList();
-        List<Node> candidates = preferredNodes.isEmpty() ? others : preferredNodes;
-        if (candidates.isEmpty()) {
-            return null;
-        }
-        alternativePosition = (alternativePosition + 1) % candidates.size();
-        return candidates.get(alternativePosition).address;
-    }
-
-    /**
-     * Whether the address is a <i>front</i>: configured, but not known to be a member's own
-     * address, and so possibly a load balancer.
-     */
     boolean isFront(Address address) {
-        Node node = find(address);
-        return node != null && !node.isMember && isConfigured(address);
+        return configured().anyMatch(node -> node.address.equals(address) && !node.isMember);
+    }
+
+    /** Whether the leader may be reachable only through the address, as behind a load balancer. */
+    boolean mayBeBehind(Address leader, Address address) {
+        return isFront(address)
+                && (!isConfigured(leader) || find(address).orElseThrow().leadsToSeveralNodes);
+    }
+
+    boolean isConfigured(Address address) {
+        return configured().anyMatch(node -> node.address.equals(address));
+    }
+
+    /** Whether the last attempt at the address has failed or is late. */
+    boolean hasProblem(Address address) {
+        return find(address).filter(node -> node.problem != null).isPresent();
+    }
+
+    boolean isUnlikely(Address address) {
+        return find(address).filter(node -> node.isUnlikely).isPresent();
+    }
+
+    boolean isSingleNode() {
+        return memberCount == 1;
+    }
+
+    /** Whether no node can serve, or the leader has said that it is busy. */
+    boolean areUnavailable() {
+        return nodes.stream().allMatch(node -> node.cannotServe)
+                || nodes.stream().anyMatch(node -> node.isBusy);
     }
 
     List<Address> addresses() {
         return nodes.stream().map(node -> node.address).toList();
     }
 
-    /** Records that an attempt has ended in a failure, or at a node that knows of no leader. */
-    void cannotServe(Address address) {
-        Node node = find(address);
-        if (node != null) {
-            node.cannotServe = true;
-        }
-    }
-
-    /** Whether no node can serve, or the leader has said that it is busy. */
-    boolean areUnavailable() {
-        return nodes.stream().allMatch(node -> node.cannotServe)
-                || nodes.stream()
-                        .map(node -> node.failure)
-                        .anyMatch(failure -> failure != null && failure.isReachable);
-    }
-
-    boolean isConfigured(Address address) {
-        return nodes.stream().limit(configuredCount).anyMatch(hasAddress(address));
-    }
-
-    /**
-     * Whether {@code leader} may be reachable only through {@code address}, as when that address
-     * belongs to a load balancer.
-     */
-    boolean mayBeBehind(Address leader, Address address) {
-        Node node = find(address);
-        return node != null
-                && isFront(address)
-                && !leader.equals(address)
-                && (node.leadsToSeveralNodes || !isConfigured(leader));
-    }
-
-    /**
-     * Whether the address seems to always lead to one node; see {@link #HANDSHAKES_UNTIL_PINNED}.
-     */
-    boolean isPinned(Address address) {
-        Node node = find(address);
-        return node != null && node.isPinned();
-    }
-
-    /** Records that the node behind this front reported a leader that is unreachable. */
-    void recordMissedLeader(Address front, Address leader) {
-        Node node = find(front);
-        if (node == null) {
-            return;
-        }
-        node.missedLeaderReason =
-                node.isPinned()
-                        ? ("always leads to the follower %s, and the leader at %s is unreachable:"
-                                        + " make that address reachable, point a port-forward at"
-                                        + " the leader instead, or turn off the load"
-                                        + " balancer's session affinity")
-                                .formatted(node.nodeId, leader)
-                        : "led to a follower, which names the leader at " + leader;
-    }
-
-    /**
-     * Clears what {@link #recordMissedLeader} recorded, once the leader is found or there is none.
-     */
-    void clearMissedLeaders() {
-        nodes.forEach(node -> node.missedLeaderReason = null);
-    }
-
-    /** Records which node responded at the address. */
-    void recordNodeId(Address address, String nodeId) {
-        Node node = find(address);
-        if (node != null) {
-            String printableId = nodeId.replaceAll("\\p{Cc}", "?");
-            node.leadsToSeveralNodes |= node.handshakes > 0 && !printableId.equals(node.nodeId);
-            node.nodeId = printableId;
-            node.handshakes = Math.min(HANDSHAKES_UNTIL_PINNED, node.handshakes + 1);
-        }
-    }
-
-    /** Adds a node that another one has reported as the leader. */
+    /** Records that the address is a member's, and adds it if it is new. */
     void learn(Address address) {
-        Node knownNode = find(address);
-        if (knownNode != null) {
-            knownNode.isMember = true;
-        } else {
+        if (find(address).isEmpty()) {
             List<Node> newNodes = new ArrayList<>(nodes);
-            if (newNodes.size() == configuredCount + MAX_LEARNED_NODES) {
+            if (newNodes.size() == configuredCount + ProtocolLimits.MAX_ADDRESSES) {
                 newNodes.remove(configuredCount);
             }
             newNodes.add(new Node(address));
-            setNodes(newNodes);
+            nodes = List.copyOf(newNodes);
         }
+        find(address).orElseThrow().isMember = true;
     }
 
     /**
      * Replaces the learned nodes with the cluster's members. A client on another network may be
      * unable to reach the members' own addresses, so those addresses are preferred only if the
-     * client has just reached the reporting node at one of them. Otherwise the fronts are
-     * preferred.
-     *
-     * @param reporterAddress the address at which the client has reached the reporting node
+     * client has just reached the reporting node at one of them. Otherwise the fronts are.
      */
     void learnMembers(List<Address> members, Address reporterAddress) {
         if (members.isEmpty()) {
             return;
         }
-        List<Node> newNodes = new ArrayList<>(nodes.subList(0, configuredCount));
-        members.stream()
-                .distinct()
-                .filter(member -> newNodes.stream().noneMatch(hasAddress(member)))
-                .limit(MAX_LEARNED_NODES)
-                .map(member -> Objects.requireNonNullElseGet(find(member), () -> new Node(member)))
-                .toList()
-                .forEach(newNodes::add);
+        memberCount = members.size();
+        Stream<Node> learned =
+                members.stream()
+                        .distinct()
+                        .filter(member -> !isConfigured(member))
+                        .limit(ProtocolLimits.MAX_ADDRESSES)
+                        .map(member -> find(member).orElseGet(() -> new Node(member)));
+        nodes = Stream.concat(configured(), learned).toList();
         boolean areMembersPreferred = members.contains(reporterAddress);
-        for (Node node : newNodes) {
+        for (Node node : nodes) {
             node.isMember = members.contains(node.address);
-            node.isProbablyUnreachable = node.isMember != areMembersPreferred;
-            if (node.isProbablyUnreachable) {
-                node.roundsToSkip = SKIPPED_ROUNDS_IF_UNREACHABLE;
+            if (node.isMember != areMembersPreferred) {
+                postpone(node);
             }
         }
-        setNodes(newNodes);
     }
 
-    private void setNodes(List<Node> newNodes) {
-        nodes = List.copyOf(newNodes);
-        position = position % newNodes.size();
+    private void postpone(Node node) {
+        node.isUnlikely = true;
+        node.turn = currentTurn + 1 + MISSED_TURNS + random.nextDouble();
     }
 
-    private static Predicate<Node> hasAddress(Address address) {
-        return node -> node.address.equals(address);
+    /** Records that a node has completed a handshake at the address. */
+    void reached(Address address, String nodeId) {
+        answers(address);
+        find(address)
+                .ifPresent(
+                        node -> {
+                            node.leadsToSeveralNodes |=
+                                    !Objects.requireNonNullElse(node.nodeId, nodeId).equals(nodeId);
+                            node.nodeId = nodeId;
+                            node.isUnlikely = false;
+                            node.hasFailed = false;
+                            node.turn = Math.min(node.turn, currentTurn + 1);
+                        });
     }
 
-    private @Nullable Node find(Address address) {
-        return nodes.stream().filter(hasAddress(address)).findFirst().orElse(null);
+    void answers(Address address) {
+        setProblem(address, null, false);
+        find(address).ifPresent(node -> node.cannotServe = false);
     }
 
-    /** Records a failure. A node that keeps failing or seems unreachable is tried less often. */
-    void failed(Address address, String reason, long nowNanos) {
-        Node node = find(address);
-        if (node != null) {
-            Failure previousFailure = node.failure;
-            if (node.isProbablyUnreachable) {
-                node.roundsToSkip = SKIPPED_ROUNDS_IF_UNREACHABLE;
-            } else if (previousFailure != null && !previousFailure.isReachable) {
-                // One failure alone may be a restart.
-                node.roundsToSkip = SKIPPED_ROUNDS_IF_FAILING;
-            }
-            node.failure = new Failure(reason, false, nowNanos);
+    /** Records what the node at the address has offered. */
+    void offered(Address address, Offer offer) {
+        answers(address);
+        Address leader = offer.leader();
+        if (leader != null) {
+            learn(leader);
+        }
+        if (!offer.mayServe() && leader == null) {
+            cannotServe(address);
+        } else if (!offer.mayServe() && leader != null && mayBeBehind(leader, address)) {
+            setProblem(
+                    address,
+                    ("leads to a follower that does not relay to the leader at %s: upgrade the"
+                                    + " nodes, or make that address reachable")
+                            .formatted(leader),
+                    false);
         }
     }
 
-    /** Records that the node is reachable but busy. */
-    void busy(Address address, String reason) {
-        Node node = find(address);
-        if (node != null) {
-            node.failure = new Failure(reason, true, 0);
-        }
+    void cannotServe(Address address) {
+        find(address).ifPresent(node -> node.cannotServe = true);
     }
 
-    void succeeded(Address address) {
-        Node node = find(address);
-        if (node != null) {
-            node.failure = null;
-            node.cannotServe = false;
-            node.isProbablyUnreachable = false;
-            node.roundsToSkip = 0;
-        }
+    /** Records a failure. One alone may be a restart, but more cost the address some turns. */
+    void failed(Address address, String reason) {
+        setProblem(address, reason, false);
+        find(address)
+                .ifPresent(
+                        node -> {
+                            if ((node.hasFailed || node.isUnlikely) && !node.leadsToSeveralNodes) {
+                                postpone(node);
+                            }
+                            node.hasFailed = true;
+                        });
     }
 
-    boolean failedWithin(Address address, long periodNanos, long nowNanos) {
-        Node node = find(address);
-        Failure failure = node == null ? null : node.failure;
-        return failure != null
-                && !failure.isReachable
-                && nowNanos - failure.whenNanos < periodNanos;
+    void setProblem(Address address, @Nullable String problem, boolean isBusy) {
+        find(address)
+                .ifPresent(
+                        node -> {
+                            node.problem = problem;
+                            node.isBusy = isBusy;
+                        });
+    }
+
+    private Stream<Node> configured() {
+        return nodes.stream().limit(configuredCount);
+    }
+
+    private Optional<Node> find(Address address) {
+        return nodes.stream().filter(node -> node.address.equals(address)).findFirst();
     }
 
     /** Describes the nodes and the last failure of each, for messages. Any thread. */

@@ -8,10 +8,7 @@ import io.raftlock.connection.Handshake;
 import io.raftlock.connection.IdentifiedNode;
 import io.raftlock.protocol.ClientAddresses;
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.ExtraTerm;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
-import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
@@ -24,83 +21,53 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One connection to a node: performs the handshake, passes each response to its handler, and
- * notices when the node stops answering. Owned by the loop.
+ * One connection to a node: performs the handshake, passes each response to its handler, and tracks
+ * the node's {@link Offer} and how promptly it answers. Owned by the loop.
+ *
+ * <p>A connection that awaits an answer and hears nothing is first <i>late</i>, then <i>silent</i>,
+ * and finally <i>dead</i>.
  */
 final class NodeConnection implements Transport.Listener {
-    /**
-     * The time allowed for connecting, which is enough to resolve and reach a nearby node. After
-     * that the node is reported as <i>late</i>, but the attempt continues.
-     */
-    private static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long LATE_HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long LATE_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
-    private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** The leader delays a try for a cached lock by up to a second, while it recalls the lock. */
+    private static final long TRY_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
 
-    /**
-     * The extra time that a late node gets before the connection fails, since it may just be far
-     * away.
-     */
-    private static final long LATE_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** After this long, an answer could no longer save a lease of the default length. */
+    static final long DEAD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /**
-     * If a timer fires more than this long after it was due, the node's silence is attributed to a
-     * pause of this process.
-     */
-    private static final long LATE_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    final Address address;
+    final long openedNanos;
 
-    /**
-     * For a distant node, the silence timeout is raised to this many round trips, but not beyond
-     * {@link #LONGEST_SILENCE_NANOS}.
-     */
-    private static final int SILENCE_ROUND_TRIPS = 3;
-
-    private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    /**
-     * The silence allowed for an acquire that does not queue. If the lock is cached, the leader
-     * delays its response for up to a second while it waits for the caching client.
-     */
-    private static final long TRY_ACQUIRE_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
-
-    /**
-     * A node is reported as slow after this long without a response, or after four round trips if
-     * that is longer.
-     */
-    private static final long SLOW_THRESHOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
-
-    private static final int SLOW_ROUND_TRIPS = 4;
-
-    /** The first version of the protocol that has optional fields. */
-    private static final int FIRST_VERSION_WITH_OPTIONAL_FIELDS = 2;
-
-    private static final int FIRST_VERSION_WITH_NESTING = 4;
-
-    private final Loop loop;
-    private final Request.Hello hello;
-    private final Owner owner;
-    private final ClusterGate<Address> gate;
+    private final Context context;
+    private final Alarm alarm;
     private final Conversation<Call> conversation;
-
-    private Transport.@Nullable Connection connection;
-    private @Nullable Handshake handshake;
-    private Loop.Timer timer = Loop.Timer.NONE;
-    private boolean isLate;
-    private boolean isHandshakeDone;
-    private boolean isSilenceCheckScheduled;
-    private boolean isBroken;
+    private final Handshake handshake;
+    private Transport.Connection socket;
+    private String nodeId = "";
+    private @Nullable Address advertisedAddress;
+    private boolean isConnected;
+    private boolean isReady;
     private boolean isClosed;
 
-    /**
-     * The <i>silence timeout</i>: how long the node may send nothing while a request is pending
-     * before the connection fails. It is raised above the configured value for a distant node.
-     */
-    private long silenceNanos;
+    private Offer offer = Offer.UNTRIED;
+    private long offeredNanos;
 
-    /** The shortest response time so far. */
-    private long roundTripNanos = LONGEST_SILENCE_NANOS;
+    /** Rises each time that the link leaves this connection, which makes its requests obsolete. */
+    private int turn;
 
-    private long handshakeDoneNanos;
-    private long silentSinceNanos;
+    /** The number of unanswered calls, other than obsolete ones. */
+    private int awaitedCalls;
+
+    private long quietSinceNanos;
+    private long roundTripNanos;
+    private long triedNanos;
+    private boolean wasLate;
+    private boolean isDoubted;
+    private boolean isPinging;
+    private long pingedNanos;
+    private long answeredPingNanos;
 
     /**
      * The version of the member list that this node last reported, or 0. Not carried over to other
@@ -108,363 +75,397 @@ final class NodeConnection implements Transport.Listener {
      */
     private long membersVersion;
 
-    private record Call(LeaderLink.ResponseHandler handler, long sentNanos, boolean isTryAcquire) {}
+    private enum Purpose {
+        HANDSHAKE,
+        PING,
+        KEEP_ALIVE,
+        REQUEST
+    }
 
-    /** Receives the events of the connection. */
+    private record Call(
+            Purpose purpose, LeaderLink.ResponseHandler handler, long sentNanos, int turn) {}
+
+    /** What the connections of one link share. */
+    record Context(
+            Loop loop,
+            Alarm alarm,
+            Transport transport,
+            Endpoints endpoints,
+            LeaderLink.Settings settings,
+            ClusterGate<Address> gate,
+            Owner owner) {}
+
+    /** Receives the events of connections. */
     interface Owner {
-        /** The node has accepted this client. */
-        void onHandshakeDone(String nodeId);
+        /** The connection has become ready, has a new offer, or answers again. */
+        void changed();
 
-        /** The node has not connected or completed the handshake in time, but may still do so. */
-        void onHandshakeLate(String reason);
-
-        /** Responses are unusually slow, but not yet overdue. Repeated while that lasts. */
-        void onSlowResponses();
+        /** The node will not answer the requests that it has been sent. */
+        void withdrew(NodeConnection connection);
 
         /** The connection is of no further use. */
-        void failed(String reason);
+        void failed(NodeConnection connection, String reason);
 
         /** The node has rejected this client's credentials. */
         void denied(Response.Refused refused);
 
-        /**
-         * The node has reported the leader's address, or null if it knows of no leader. A
-         * <i>push</i> is a message that does not respond to a request.
-         */
-        void onLeaderReported(@Nullable Address leader, boolean isPush);
+        void pushed(NodeConnection connection, Response response);
+    }
 
-        /** The node has reported a changed member list. */
-        void onMembersReported(List<Address> members);
+    /** Starts to connect. */
+    NodeConnection(Context context, Address address) {
+        this.context = context;
+        this.address = address;
+        alarm = context.alarm();
+        Request.Hello hello = context.settings().hello();
+        conversation = new Conversation<>(hello);
+        handshake = new Handshake(hello, new HandshakeOwner(), context.gate().vouchedIdAt(address));
+        openedNanos = alarm.nowNanos();
+        quietSinceNanos = openedNanos;
+        pingedNanos = openedNanos - DEAD_NANOS;
+        triedNanos = pingedNanos;
+        answeredPingNanos = openedNanos;
+        socket = context.transport().connect(address, this);
+    }
 
-        void pushed(Response response);
+    boolean isReady() {
+        return isReady;
+    }
 
-        /**
-         * Called instead of {@link #failed} if the node is not a member of the client's cluster.
-         */
-        default void rejected(String reason) {
-            failed(reason);
+    Offer offer() {
+        return offer;
+    }
+
+    boolean isSameNodeAs(NodeConnection other) {
+        return nodeId.equals(other.nodeId);
+    }
+
+    boolean leadsTo(Address target) {
+        return target.equals(address) || target.equals(advertisedAddress);
+    }
+
+    boolean hasPresentedCertificate() {
+        return socket.showsCertificate();
+    }
+
+    /** Whether this node knows of a later leader than the one that the other connection uses. */
+    boolean supersedes(NodeConnection other) {
+        if (offer.term() != 0 && other.offer.term() != 0) {
+            return offer.term() > other.offer.term();
+        }
+        return !isSameNodeAs(other) && offeredNanos - other.quietSinceNanos > 0;
+    }
+
+    /** Whether the node has answered a ping or a handshake that began at this time or later. */
+    boolean hasAnsweredSince(long nanos) {
+        return answeredPingNanos - nanos >= 0;
+    }
+
+    boolean isLate() {
+        wasLate = isDoubted || isQuietFor(lateNanos());
+        return wasLate;
+    }
+
+    boolean isSilent() {
+        long silenceNanos = context.settings().silenceNanos();
+        if (quietSinceNanos - triedNanos < TRY_SILENCE_NANOS) {
+            silenceNanos = Math.max(silenceNanos, TRY_SILENCE_NANOS);
+        }
+        return isLate() && (isDoubted || isQuietFor(silenceNanos));
+    }
+
+    boolean isDead() {
+        return isQuietFor(DEAD_NANOS);
+    }
+
+    private boolean isQuietFor(long nanos) {
+        return (awaitedCalls > 0 || !isConnected) && alarm.hasPassed(quietSinceNanos + nanos);
+    }
+
+    /** Two round trips, within limits, so that one slow answer does not hide the next failure. */
+    private long lateNanos() {
+        return isReady
+                ? Math.max(
+                        LATE_ANSWER_NANOS,
+                        2 * Math.min(roundTripNanos, context.settings().silenceNanos()))
+                : LATE_HANDSHAKE_NANOS;
+    }
+
+    /** Describes what a late connection is waiting for. */
+    String delay() {
+        if (isReady) {
+            return isDoubted ? "does not confirm the session" : "no longer answers";
+        }
+        return isConnected ? "connected, but does not answer" : "no connection";
+    }
+
+    /** Counts the connection as silent until the node grants a request. */
+    void doubt() {
+        isDoubted = true;
+    }
+
+    void send(Request request, LeaderLink.ResponseHandler handler) {
+        send(
+                request instanceof Request.KeepAlive ? Purpose.KEEP_ALIVE : Purpose.REQUEST,
+                request,
+                handler);
+    }
+
+    private void send(Purpose purpose, Request original, LeaderLink.ResponseHandler handler) {
+        Request request = OlderNodes.withoutHints(conversation, original);
+        long now = alarm.nowNanos();
+        if (!conversation.understands(request)) {
+            context.loop().execute(() -> handler.answered(Conversation.TOO_OLD, now));
+            return;
+        }
+        if (awaitedCalls++ == 0) {
+            quietSinceNanos = now;
+            alarm.ringBy(now + lateNanos());
+        }
+        Request plain =
+                request instanceof Request.AcquireWithExtras more ? more.acquire() : request;
+        if (plain instanceof Request.Acquire acquire && !acquire.queue()) {
+            triedNanos = now;
+        }
+        long callId = conversation.begin(new Call(purpose, handler, now, turn));
+        socket.send(OlderNodes.frame(conversation, callId, request, membersVersion));
+    }
+
+    /** Asks the node for its offer, unless it has been asked within the interval. */
+    void pingEvery(long intervalNanos) {
+        if (!isPinging
+                && (offer.kind() == Offer.Kind.UNTRIED
+                        || alarm.hasPassed(pingedNanos + intervalNanos))) {
+            isPinging = true;
+            pingedNanos = alarm.nowNanos();
+            send(Purpose.PING, OlderNodes.ping(conversation), (response, sentNanos) -> {});
         }
     }
 
-    NodeConnection(
-            Loop loop, LeaderLink.Settings settings, ClusterGate<Address> gate, Owner owner) {
-        this.gate = gate;
-        this.loop = loop;
-        hello = settings.hello();
-        conversation = new Conversation<>(hello);
-        silenceNanos = settings.silenceNanos();
-        this.owner = owner;
+    /**
+     * Stops waiting for the answers to the link's requests. Those to keep-alives still count if
+     * they arrive, so that a move never costs a renewal of the lease.
+     */
+    void leave() {
+        if (isLate() && !isClosed) {
+            // The connection stays late until it answers.
+            pingEvery(0);
+        }
+        turn++;
+        isDoubted = false;
+        long now = alarm.nowNanos();
+        conversation
+                .unanswered()
+                .removeIf(
+                        call ->
+                                call.purpose == Purpose.REQUEST
+                                        || (isObsolete(call) && now - call.sentNanos > DEAD_NANOS));
+        awaitedCalls = (int) conversation.unanswered().stream().filter(c -> !isObsolete(c)).count();
     }
 
-    void open(Transport transport, Address address) {
-        restartHandshakeTimer(CONNECT_NANOS, "no connection");
-        handshake =
-                new Handshake(
-                        hello, new HandshakeOwner(transport, address), gate.vouchedIdAt(address));
-        connection = transport.connect(address, this);
-    }
-
-    private void restartHandshakeTimer(long nanos, String failureReason) {
-        timer.cancel();
-        timer =
-                isLate
-                        ? loop.schedule(() -> owner.failed(failureReason), LATE_ANSWER_NANOS)
-                        : loop.schedule(() -> onHandshakeLate(failureReason), nanos);
-    }
-
-    private void onHandshakeLate(String failureReason) {
-        isLate = true;
-        timer = loop.schedule(() -> owner.failed(failureReason), LATE_ANSWER_NANOS);
-        owner.onHandshakeLate(failureReason);
+    private boolean isObsolete(Call call) {
+        return call.purpose == Purpose.KEEP_ALIVE && call.turn != turn;
     }
 
     @Override
     public void connected() {
-        Objects.requireNonNull(handshake).connected();
-    }
-
-    private void onGreeting(Response response, long responseNanos) {
-        timer.cancel();
-        if (response instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED) {
-            owner.denied(refused);
-            return;
-        }
-        if (!(response instanceof Response.Welcome welcome)) {
-            owner.failed("does not accept this client: " + FailureText.of(response));
-            return;
-        }
-        isHandshakeDone = true;
-        handshakeDoneNanos = loop.nanoTime();
-        long latencyBasedTimeoutNanos =
-                Math.min(LONGEST_SILENCE_NANOS, SILENCE_ROUND_TRIPS * responseNanos);
-        silenceNanos = Math.max(silenceNanos, latencyBasedTimeoutNanos);
-        owner.onHandshakeDone(welcome.nodeId());
-    }
-
-    boolean isHandshakeDone() {
-        return isHandshakeDone;
-    }
-
-    /** Whether the handshake completed more than one silence timeout ago. */
-    boolean isOlderThanSilenceTimeout() {
-        return isOlderThan(silenceNanos);
-    }
-
-    boolean hasPresentedCertificate() {
-        return connection != null && connection.showsCertificate();
-    }
-
-    boolean isOlderThan(long nanos) {
-        return isHandshakeDone && loop.nanoTime() - handshakeDoneNanos > nanos;
-    }
-
-    void send(Request originalRequest, LeaderLink.ResponseHandler handler) {
-        if (connection == null) {
-            return;
-        }
-        Request request = withoutUnsupportedHints(originalRequest);
-        long now = loop.nanoTime();
-        if (!conversation.understands(request)) {
-            loop.execute(() -> handler.answered(Conversation.TOO_OLD, now));
-            return;
-        }
-        if (conversation.unanswered().isEmpty()) {
-            silentSinceNanos = now;
-        }
-        Request baseRequest =
-                request instanceof Request.AcquireWithExtras withExtras
-                        ? withExtras.acquire()
-                        : request;
-        boolean isTryAcquire = baseRequest instanceof Request.Acquire acquire && !acquire.queue();
-        long callId = conversation.begin(new Call(handler, now, isTryAcquire));
-        if (isHandshakeDone && !isSilenceCheckScheduled) {
-            scheduleSilenceCheck(slowThresholdNanos());
-        }
-        connection.send(
-                new RequestFrame(
-                        ProtocolLimits.DEFAULT_GROUP,
-                        callId,
-                        withoutUnsupportedFields(request),
-                        asksForMembers(request) ? membersVersion : RequestFrame.NOT_ASKED,
-                        0));
-    }
-
-    /**
-     * Removes advisory information that the node is too old to understand: that a session is being
-     * given up rather than closed normally, and which acquire encloses this one.
-     */
-    private Request withoutUnsupportedHints(Request request) {
-        if (request instanceof Request.GiveUpSession giveUp && !conversation.understands(request)) {
-            Request.CloseSession plainClose = giveUp.close();
-            return plainClose;
-        }
-        return conversation.version() < FIRST_VERSION_WITH_NESTING
-                        && request instanceof Request.AcquireWithExtras withExtras
-                ? withExtras.extras().with(ExtraTerm.NESTED_IN, 0).addTo(withExtras.acquire())
-                : request;
-    }
-
-    /**
-     * Removes the caching fields for a node that is too old for them. Such a node grants the lock
-     * uncached.
-     */
-    private Request withoutUnsupportedFields(Request request) {
-        if (conversation.version() < FIRST_VERSION_WITH_OPTIONAL_FIELDS
-                && request instanceof Request.Acquire acquire) {
-            return new Request.Acquire(
-                    acquire.session(),
-                    acquire.number(),
-                    acquire.answeredUpTo(),
-                    acquire.queue(),
-                    acquire.lock().withCaching(false, List.of()));
-        }
-        return request;
-    }
-
-    /**
-     * Whether the request also asks for the member list. A client with a session asks in its
-     * keep-alives, and a client without one asks in its lock queries.
-     */
-    private boolean asksForMembers(Request request) {
-        return conversation.version() >= FIRST_VERSION_WITH_OPTIONAL_FIELDS
-                && (request instanceof Request.KeepAlive || request instanceof Request.Describe);
-    }
-
-    boolean hasCalls() {
-        return !conversation.unanswered().isEmpty();
-    }
-
-    /** Drops all pending requests without calling their handlers. */
-    void dropCalls() {
-        conversation.unanswered().clear();
+        isConnected = true;
+        handshake.connected();
     }
 
     @Override
     public void received(ResponseFrame frame) {
-        silentSinceNanos = loop.nanoTime();
-        if (!isHandshakeDone) {
-            // Redirects and member lists count only once the node's cluster is accepted.
-            if (frame.response() instanceof ClusterIdentity identity) {
-                Objects.requireNonNull(handshake).pushed(identity);
-            } else {
-                answer(frame);
-            }
-            return;
+        quietSinceNanos = alarm.nowNanos();
+        Offer previousOffer = offer;
+        boolean isNews = wasLate;
+        wasLate = false;
+        Call call = conversation.end(frame);
+        if (call != null) {
+            isNews |= call.purpose == Purpose.PING;
+            answered(call, frame);
+        } else if (frame.response() instanceof ClusterIdentity identity) {
+            handshake.pushed(identity);
+        } else if (frame.isPush() && isReady) {
+            // What a node says counts only once its cluster is accepted.
+            pushed(frame.response());
         }
-        ClientAddresses members = frame.members();
-        if (members != null) {
-            membersVersion = members.version();
-            owner.onMembersReported(
-                    members.addresses().stream()
-                            .flatMap(text -> Address.parseReported(text).stream())
-                            .toList());
-        }
-        Response response = frame.response();
-        if (response instanceof Response.NotLeader notLeader) {
-            owner.onLeaderReported(
-                    Address.parseReported(notLeader.leaderAddress()).orElse(null), frame.isPush());
-        } else if (frame.isPush()) {
-            owner.pushed(response);
-        } else {
-            answer(frame);
+        if (isNews || !offer.equals(previousOffer)) {
+            context.owner().changed();
         }
     }
 
-    private void answer(ResponseFrame frame) {
-        Call call = conversation.end(frame);
-        if (call != null) {
-            roundTripNanos = Math.min(roundTripNanos, silentSinceNanos - call.sentNanos);
-            call.handler.answered(frame.response(), call.sentNanos);
+    private void answered(Call call, ResponseFrame frame) {
+        Response response = frame.response();
+        if (isObsolete(call)) {
+            if (response instanceof Response.KeptAlive late) {
+                // The new connection may already have reported the end of these grants.
+                call.handler.answered(
+                        new Response.KeptAlive(
+                                late.clockMillis(), List.of(), late.gone(), late.recalled()),
+                        call.sentNanos);
+            }
+            return;
         }
+        awaitedCalls--;
+        if (call.purpose != Purpose.REQUEST) {
+            roundTripNanos = quietSinceNanos - call.sentNanos;
+        }
+        if (call.purpose == Purpose.PING) {
+            isPinging = false;
+            answeredPingNanos = call.sentNanos;
+        }
+        if (call.purpose == Purpose.HANDSHAKE || acceptsAnswer(call, frame)) {
+            call.handler.answered(response, call.sentNanos);
+        }
+    }
+
+    /** Notes what the answer says about the node, and returns whether it answers the request. */
+    private boolean acceptsAnswer(Call call, ResponseFrame frame) {
+        Response response = frame.response();
+        if (response instanceof Response.NotLeader notLeader) {
+            withdraw(Address.parseReported(notLeader.leaderAddress()).orElse(null));
+            return false;
+        }
+        learnMembers(frame.members());
+        if (call.purpose == Purpose.PING && response instanceof Response.Unknown) {
+            withdraw(null);
+        } else if (call.purpose == Purpose.PING || offer.kind() == Offer.Kind.UNTRIED) {
+            setOffer(Offer.LEADS);
+        }
+        isDoubted &= response instanceof Response.Unknown || response instanceof Response.Refused;
+        return true;
+    }
+
+    private void learnMembers(@Nullable ClientAddresses members) {
+        if (members != null) {
+            membersVersion = members.version();
+            List<Address> addresses =
+                    members.addresses().stream()
+                            .flatMap(text -> Address.parseReported(text).stream())
+                            .toList();
+            context.endpoints().learnMembers(addresses, address);
+            context.settings().cluster().recordMembers(addresses.size());
+            alarm.ringBy(quietSinceNanos);
+        }
+    }
+
+    private void pushed(Response response) {
+        if (!(response instanceof Response.NotLeader notLeader)) {
+            context.owner().pushed(this, response);
+            return;
+        }
+        Address leader = Address.parseReported(notLeader.leaderAddress()).orElse(null);
+        if (leader != null && leadsTo(leader)) {
+            setOffer(Offer.LEADS);
+            return;
+        }
+        withdraw(leader);
+        if (leader != null && advertisedAddress == null && context.endpoints().isFront(address)) {
+            // The new leader may be this very node.
+            setOffer(new Offer(Offer.Kind.UNTRIED, 0, leader));
+        }
+    }
+
+    private void withdraw(@Nullable Address leader) {
+        setOffer(new Offer(Offer.Kind.NOTHING, offer.term(), leader));
+        context.owner().withdrew(this);
+    }
+
+    private void setOffer(Offer next) {
+        offer = next;
+        offeredNanos = quietSinceNanos;
+        context.endpoints().offered(address, next);
     }
 
     @Override
     public void closed(String reason) {
-        isBroken = true;
-        owner.failed(reason);
+        fail(reason);
     }
 
-    /**
-     * Whether the connection has failed or was closed by the node. A node that merely stops
-     * responding does not count.
-     */
-    boolean isBroken() {
-        return isBroken;
+    void fail(String reason) {
+        context.endpoints().cannotServe(address);
+        context.owner().failed(this, reason);
     }
 
     /** Closes the connection without telling the owner. */
     void close() {
         isClosed = true;
-        timer.cancel();
-        dropCalls();
-        if (connection != null) {
-            connection.close();
-        }
+        conversation.unanswered().clear();
+        socket.close();
     }
 
-    private long slowThresholdNanos() {
-        return Math.min(
-                silenceNanos, Math.max(SLOW_THRESHOLD_NANOS, SLOW_ROUND_TRIPS * roundTripNanos));
-    }
-
-    private void scheduleSilenceCheck(long delayNanos) {
-        isSilenceCheckScheduled = true;
-        long dueNanos = loop.nanoTime() + delayNanos;
-        timer = loop.schedule(() -> checkSilence(dueNanos), delayNanos);
-    }
-
-    /** Returns how much longer the node may be silent before this call is overdue. */
-    private long nanosUntilOverdue(Call call, long now) {
-        long allowedNanos =
-                call.isTryAcquire
-                        ? Math.max(silenceNanos, TRY_ACQUIRE_SILENCE_NANOS)
-                        : silenceNanos;
-        return allowedNanos - Math.min(now - silentSinceNanos, now - call.sentNanos);
-    }
-
-    private void checkSilence(long dueNanos) {
-        isSilenceCheckScheduled = false;
-        long now = loop.nanoTime();
-        if (conversation.unanswered().isEmpty()) {
-            return;
-        }
-        long remainingNanos =
-                conversation.unanswered().stream()
-                        .mapToLong(call -> nanosUntilOverdue(call, now))
-                        .min()
-                        .orElseThrow();
-        if (remainingNanos > 0) {
-            long untilSlowNanos = slowThresholdNanos() - (now - silentSinceNanos);
-            scheduleSilenceCheck(
-                    Math.min(
-                            remainingNanos,
-                            untilSlowNanos > 0 ? untilSlowNanos : slowThresholdNanos()));
-            if (untilSlowNanos <= 0 && now - dueNanos <= LATE_TIMER_NANOS) {
-                owner.onSlowResponses();
-            }
-        } else if (now - dueNanos > LATE_TIMER_NANOS) {
-            // The timer fired late, so this process was probably paused. Allow time to read any
-            // responses that are waiting in the socket.
-            scheduleSilenceCheck(LATE_TIMER_NANOS);
-        } else {
-            owner.failed("no longer answers");
-        }
-    }
-
-    /** Gives each step of the handshake a time limit, and has the gate judge the node. */
+    /** Runs the handshake on this connection, and has the gate judge the node. */
     private final class HandshakeOwner implements Handshake.Owner {
-        private final Transport transport;
-        private final Address address;
-        private @Nullable IdentifiedNode identifiedNode;
-        private long responseNanos;
-
-        HandshakeOwner(Transport transport, Address address) {
-            this.transport = transport;
-            this.address = address;
-        }
+        private @Nullable IdentifiedNode node;
 
         @Override
         public void send(Request request, Consumer<Response> handler) {
-            restartHandshakeTimer(HANDSHAKE_NANOS, "connected, but does not answer");
             NodeConnection.this.send(
-                    request,
-                    (response, sentNanos) -> {
-                        responseNanos = loop.nanoTime() - sentNanos;
-                        handler.accept(response);
-                    });
+                    Purpose.HANDSHAKE, request, (response, sentNanos) -> handler.accept(response));
+            if (request instanceof Request.Authenticate) {
+                // The first requests travel with the credentials, which saves a round trip.
+                becomeReady(Objects.requireNonNull(node).nodeId());
+            }
         }
 
         @Override
         public void reconnect() {
-            gate.vouchFor(address, Objects.requireNonNull(identifiedNode));
-            Objects.requireNonNull(connection).close();
-            restartHandshakeTimer(CONNECT_NANOS, "no connection");
-            connection = transport.connect(address, NodeConnection.this);
+            context.gate().vouchFor(address, Objects.requireNonNull(node));
+            socket.close();
+            isConnected = false;
+            quietSinceNanos = alarm.nowNanos();
+            alarm.ringBy(quietSinceNanos + lateNanos());
+            socket = context.transport().connect(address, NodeConnection.this);
         }
 
         @Override
-        public void identified(IdentifiedNode node) {
-            timer.cancel();
-            identifiedNode = node;
-            gate.judge(
-                    address,
-                    node,
-                    objection -> {
-                        if (!isClosed) {
-                            objection.ifPresentOrElse(
-                                    owner::rejected, Objects.requireNonNull(handshake)::proceed);
-                        }
-                    });
+        public void identified(IdentifiedNode identifiedNode) {
+            node = identifiedNode;
+            advertisedAddress = Address.parseReported(node.cluster().address()).orElse(null);
+            context.gate()
+                    .judge(
+                            address,
+                            node,
+                            objection -> {
+                                if (!isClosed) {
+                                    // The next connection through a balancer may reach a member.
+                                    objection.ifPresentOrElse(
+                                            reason ->
+                                                    context.owner()
+                                                            .failed(NodeConnection.this, reason),
+                                            handshake::proceed);
+                                }
+                            });
         }
 
         @Override
         public void finished(Response greeting) {
-            onGreeting(greeting, responseNanos);
+            if (greeting instanceof Response.Welcome welcome) {
+                becomeReady(welcome.nodeId());
+            } else if (greeting instanceof Response.Refused refused
+                    && refused.code() == ErrorCode.DENIED) {
+                fail(FailureText.of(refused));
+                context.owner().denied(refused);
+            } else {
+                fail("does not accept this client: " + FailureText.of(greeting));
+            }
+        }
+
+        private void becomeReady(String id) {
+            if (!isReady) {
+                isReady = true;
+                nodeId = id;
+                if (advertisedAddress != null && advertisedAddress.equals(address)) {
+                    context.endpoints().learn(address);
+                }
+                context.endpoints().reached(address, id);
+                context.owner().changed();
+            }
         }
 
         @Override
         public void failed(String reason) {
-            owner.failed(reason);
+            fail(reason);
         }
     }
 }

@@ -37,7 +37,7 @@ public final class RequestSender {
 
     /**
      * How long to wait for a response before resending the request. This is longer than the time
-     * after which a silent node is considered dead.
+     * after which the link prefers another node to a silent one.
      */
     private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(3);
 

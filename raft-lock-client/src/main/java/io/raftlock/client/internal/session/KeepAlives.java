@@ -48,8 +48,12 @@ final class KeepAlives {
         this.longWaits = longWaits;
     }
 
+    static long periodNanosFor(long ttlNanos) {
+        return Math.min(ttlNanos / KEEP_ALIVES_PER_TTL, LONGEST_PERIOD_NANOS);
+    }
+
     void start(ClientSession session, long ttlNanos) {
-        periodNanos = Math.min(ttlNanos / KEEP_ALIVES_PER_TTL, LONGEST_PERIOD_NANOS);
+        periodNanos = periodNanosFor(ttlNanos);
         periodWhileQueuedNanos =
                 Math.min(
                         ttlNanos / KEEP_ALIVES_PER_TTL_WHILE_QUEUED,
@@ -90,11 +94,14 @@ final class KeepAlives {
                         delayNanos);
     }
 
-    /** Sends a keep-alive now, if the session is attached to a connection. */
+    /**
+     * Sends a keep-alive now, if the session is open and has a connection. It need not wait for the
+     * answer to Attach, because a node handles the two in order.
+     */
     void send(ClientSession session) {
         sendKeepAlive(
                 session,
-                session.nextNumbersToPoll(),
+                session.isAttached() ? session.nextNumbersToPoll() : List.of(),
                 keptAlive -> warnOfAbandonedHoldsAndLongWaits(session));
     }
 
@@ -137,7 +144,7 @@ final class KeepAlives {
     private void sendKeepAlive(
             ClientSession session, List<Long> numbers, Consumer<Response.KeptAlive> onKeptAlive) {
         SessionId id = session.id().orElse(null);
-        if (id == null || !session.isAttached()) {
+        if (id == null || session.endReason() != null || !link.isUp()) {
             return;
         }
         link.send(

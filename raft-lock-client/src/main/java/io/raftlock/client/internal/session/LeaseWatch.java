@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 
 /**
  * Watches the lease of a session, and reports when the session becomes <i>suspect</i> (its renewal
- * is overdue), recovers or is lost. Also disconnects from a node that stops acknowledging
- * keep-alives. Owned by the loop.
+ * is overdue), recovers or is lost. Also has the link look for another node if the used one stops
+ * acknowledging keep-alives. Owned by the loop.
  */
 final class LeaseWatch {
     private static final ClientLog LOG = new ClientLog(LeaseWatch.class);
@@ -78,10 +78,8 @@ final class LeaseWatch {
             LOG.warn("session {} is suspect: no node has confirmed it", session);
             connectionWatch.suspect(Duration.ofNanos(session.leaseLeftNanos(nowNanos)));
         }
-        // Stay with a node that is merely slow: disconnecting would lose the responses in transit,
-        // and finding another node takes time.
         if (nowNanos - confirmedNanos > 2 * keepAlives.periodNanos()) {
-            link.abandon("did not confirm the session");
+            link.doubt();
         }
     }
 

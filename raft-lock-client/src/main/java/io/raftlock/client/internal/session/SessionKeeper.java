@@ -132,7 +132,11 @@ public final class SessionKeeper
                         transport,
                         context.endpoints(),
                         platform.random(),
-                        new LeaderLink.Settings(hello, silenceTimeoutNanos, context.cluster()),
+                        new LeaderLink.Settings(
+                                hello,
+                                silenceTimeoutNanos,
+                                KeepAlives.periodNanosFor(settings.sessionTtl().toNanos()),
+                                context.cluster()),
                         this);
         opener = new SessionOpener(context, link, this);
         closer = new SessionCloser(loop, link, platform.random());
@@ -178,7 +182,7 @@ public final class SessionKeeper
         return next;
     }
 
-    /** Returns how long a node may be silent before it is considered dead. */
+    /** Returns how long a node may be silent before the client prefers another. */
     private static long silenceTimeoutNanos(Duration ttl) {
         long minNanos = TimeUnit.MILLISECONDS.toNanos(500);
         long maxNanos = TimeUnit.SECONDS.toNanos(2);
@@ -284,6 +288,7 @@ public final class SessionKeeper
         ClientSession current = session;
         if (current != null) {
             opener.start(current);
+            keepAlives.send(current);
         } else {
             owner.served();
             connectionWatch.probeForLeader(describeCalls::start);
@@ -297,9 +302,33 @@ public final class SessionKeeper
     }
 
     @Override
-    public boolean expectsPushes() {
+    public boolean hasSession() {
+        return session != null;
+    }
+
+    @Override
+    public void clusterReplaced() {
         ClientSession current = session;
-        return current != null && (current.hasQueuedAcquires() || !current.cache().isEmpty());
+        if (current != null && current.id().isPresent()) {
+            lost(
+                    current,
+                    LossReason.SESSION_EXPIRED,
+                    "another cluster has replaced the one that granted it");
+        }
+    }
+
+    @Override
+    public void linkStalled(boolean isStalled) {
+        ClientSession current = session;
+        if (isStalled) {
+            connectionWatch.serviceInterrupted();
+            if (current != null) {
+                owner.unserved();
+            }
+        } else if (current == null || current.isAttached()) {
+            owner.served();
+            connectionWatch.serviceRestored();
+        }
     }
 
     @Override

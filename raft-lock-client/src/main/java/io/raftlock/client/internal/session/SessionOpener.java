@@ -112,10 +112,7 @@ final class SessionOpener {
         } else {
             // Neither success nor refusal: the node may be a leader that has lost its majority and
             // does not know it yet.
-            link.abandon("could not attach to the session");
-        }
-        if (!link.isUp()) {
-            return;
+            link.doubt();
         }
         Loop.Timer unused =
                 loop.schedule(

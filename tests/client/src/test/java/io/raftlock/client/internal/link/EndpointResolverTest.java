@@ -47,9 +47,13 @@ class EndpointResolverTest {
         private final Map<String, InetAddress[]> kept = new HashMap<>();
         private InetAddress[] now = {A};
         private boolean tellsCapitals;
+        boolean isDown;
 
         @Override
         public InetAddress[] addressesOf(String name) throws UnknownHostException {
+            if (isDown) {
+                throw new UnknownHostException(name);
+            }
             boolean isKnown = tellsCapitals ? name.equals(NAME) : name.equalsIgnoreCase(NAME);
             if (!isKnown) {
                 throw new UnknownHostException(name);
@@ -150,7 +154,20 @@ class EndpointResolverTest {
         loop.advance(Duration.ofSeconds(31));
         List<List<InetAddress>> later = ask(NAME);
         loop.advance(Duration.ofSeconds(1));
-        assertThat(later).as("an old answer is not relied on").isEmpty();
+        assertThat(later).as("however old it is").containsExactly(List.of(A));
+    }
+
+    @Test
+    void aNameKeepsItsLastAddressesWhileLookUpsFail() {
+        find(NAME);
+        service.isDown = true;
+        loop.advance(Duration.ofHours(1));
+        assertThat(find(NAME)).containsExactly(A);
+        assertThat(find(NAME)).containsExactly(A);
+
+        service.isDown = false;
+        service.now = new InetAddress[] {B};
+        assertThat(find(NAME)).containsExactly(B);
     }
 
     @Test
