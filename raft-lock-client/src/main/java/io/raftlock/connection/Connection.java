@@ -38,6 +38,7 @@ public final class Connection {
     private FrameChannel frameChannel;
     private Runnable connectChannel = () -> {};
     private @Nullable Handshake handshake;
+    private volatile Response.@Nullable Route route;
 
     /**
      * Creates a connection on the given event loop.
@@ -147,6 +148,11 @@ public final class Connection {
         return conversation;
     }
 
+    /** Returns the route that the node has last pushed, or null if it is too old to relay. */
+    public Response.@Nullable Route route() {
+        return route;
+    }
+
     /** Runs the action when either side closes the connection, before unanswered requests fail. */
     public void onClose(Runnable action) {
         closed.thenRun(action);
@@ -251,6 +257,8 @@ public final class Connection {
                 if (handshake != null) {
                     handshake.pushed(identity);
                 }
+            } else if (response instanceof Response.Route pushedRoute) {
+                route = pushedRoute;
             } else if (frame.isPush()) {
                 pushListener.accept(response);
             }

@@ -6,7 +6,7 @@ public final class ProtocolLimits {
     public static final int VERSION = 1;
 
     /** The highest version that clients and nodes speak. */
-    public static final int NEWEST_VERSION = 5;
+    public static final int NEWEST_VERSION = 6;
 
     /**
      * The only lock group. Each request names its group, so that locks can be spread over several

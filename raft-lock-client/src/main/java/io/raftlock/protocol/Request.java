@@ -646,6 +646,23 @@ public sealed interface Request {
     record DescribeRedisPort() implements Request {}
 
     /**
+     * Asks the node to pass the following requests to the leader, unless it is the leader itself.
+     * Since version 6. Internal, not public API.
+     *
+     * @param term the term of the node's {@link Response.Route}
+     * @param move rises each time that the client changes its connection. A session cannot return
+     *     to a connection with a lower number, except with 0, which means that the client does not
+     *     count
+     */
+    record Relay(long term, long move) implements Request {}
+
+    /**
+     * Asks any node for its {@link Response.Route}, and says that this connection is only a spare.
+     * Never relayed. Since version 6. Internal, not public API.
+     */
+    record StandBy() implements Request {}
+
+    /**
      * A read-only request to the leader. The response includes only what the caller may inspect.
      */
     sealed interface Inspection extends Request {
@@ -767,7 +784,9 @@ public sealed interface Request {
         GIVE_UP_SESSION(55, 4, GiveUpSession.class),
         AUTHENTICATE(56, 5, Authenticate.class),
         LIST_BUSIEST_FAMILIES(57, 5, ListBusiestFamilies.class),
-        DESCRIBE_CERTIFICATES(58, 5, DescribeCertificates.class);
+        DESCRIBE_CERTIFICATES(58, 5, DescribeCertificates.class),
+        RELAY(59, 6, Relay.class),
+        STAND_BY(60, 6, StandBy.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

@@ -494,6 +494,17 @@ public sealed interface Response {
      */
     record RedisPort(String address) implements Response {}
 
+    /**
+     * How a node can serve this connection. Pushed before its {@link Welcome}, and after each
+     * change. Since version 6. Internal, not public API.
+     *
+     * @param term the leader's term
+     * @param leaderAddress the leader's client address, or empty if unknown
+     * @param relays whether the node can pass requests to the leader; see {@link Request.Relay}
+     */
+    record Route(long term, String leaderAddress, boolean leads, boolean relays)
+            implements Response {}
+
     default Kind kind() {
         return Kind.TABLE.kindOf(this);
     }
@@ -546,7 +557,8 @@ public sealed interface Response {
         VERSIONS(41, Versions.class),
         REDIS_PORT(42, RedisPort.class),
         CLUSTER_IDENTITY(43, ClusterIdentity.class),
-        CERTIFICATES(44, Certificates.class);
+        CERTIFICATES(44, Certificates.class),
+        ROUTE(45, Route.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

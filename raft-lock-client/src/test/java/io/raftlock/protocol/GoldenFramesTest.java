@@ -388,6 +388,9 @@ class GoldenFramesTest {
                         new Request.ListBusiest("s", "o", LockActivity.Measure.WAITING, 10)));
         request("request.describe_certificates", new Request.DescribeCertificates());
         response("response.certificates", new Response.Certificates(List.of("w")));
+        request("request.relay", new Request.Relay(5, 2));
+        request("request.stand_by", new Request.StandBy());
+        response("response.route", new Response.Route(5, "a:1", false, true));
         request("request.authenticate", new Request.Authenticate(new Login("u", "s")));
         response(
                 "response.cluster_identity",

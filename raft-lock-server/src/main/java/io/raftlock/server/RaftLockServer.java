@@ -210,6 +210,7 @@ public final class RaftLockServer implements AutoCloseable {
         frontEnd.measureAcquires(metrics::acquired);
         frontEnd.measureLists(metrics::listRead);
         frontEnd.serveHistory(history);
+        group.relayFor(frontEnd.enableRelays(config.limits().connections()));
         tickLoop.start(service::turn);
         // Open before starting the log, so that the node can report its status while it waits for
         // the other members to bootstrap.

@@ -41,6 +41,7 @@ class ArchitectureTest {
     private static final String RAFT = "io.raftlock.server.raft..";
     private static final String TRANSPORT = "io.raftlock.server.raft.transport..";
     private static final String NET = "io.raftlock.server.net..";
+    private static final String RELAY = "io.raftlock.server.relay..";
     private static final String ADMIN = "io.raftlock.server.admin..";
     private static final String API = "io.raftlock.server.api..";
     private static final String GATEWAY = "io.raftlock.server.gateway..";
@@ -121,7 +122,7 @@ class ArchitectureTest {
     static final ArchRule whatTheSimulationRunsReadsTheClockThatItIsGiven =
             noClasses()
                     .that()
-                    .resideInAnyPackage(SESSION, NET)
+                    .resideInAnyPackage(SESSION, NET, RELAY)
                     .and()
                     .haveNameNotMatching(".*[.](TickLoop|ClientListener|AuditLog|Listing)([$].*)?")
                     .should()
@@ -253,11 +254,11 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule theEngineKnowsTheLocksAndTheirFormat =
-            serverDependencies(RAFT, LOCK, LOG, FORMAT, RAFT, WIRE, TLS, METRICS, LOGGING);
+            serverDependencies(RAFT, LOCK, LOG, FORMAT, RAFT, RELAY, WIRE, TLS, METRICS, LOGGING);
 
     @ArchTest
     static final ArchRule theFrontEndsDoNotKnowEachOther =
-            serverDependencies(NET, LOCK, LOG, SESSION, NET, WIRE, TLS, METRICS, LOGGING);
+            serverDependencies(NET, LOCK, LOG, SESSION, NET, RELAY, WIRE, TLS, METRICS, LOGGING);
 
     /** It reaches locks by the client protocol alone, so that rights and limits hold for it too. */
     @ArchTest
@@ -286,6 +287,8 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule tlsKnowsTheConfigurationAlone = serverDependencies(TLS, CONFIG, TLS);
+
+    @ArchTest static final ArchRule theRelayLinkKnowsNobody = serverDependencies(RELAY, RELAY);
 
     @ArchTest static final ArchRule theWireKnowsNobody = serverDependencies(WIRE, WIRE);
 

@@ -13,6 +13,14 @@ public interface ClientChannel {
     /** Returns the common name in the client's verified certificate, or an empty string. */
     String certificateName();
 
+    /** Whether the client uses TLS. */
+    default boolean isEncrypted() {
+        return false;
+    }
+
+    /** Sets whether the client can do without this connection, so that a full port may close it. */
+    default void setSpare(boolean isSpare) {}
+
     /** Queues a frame for the next flush. */
     void add(ResponseFrame frame);
 

@@ -10,6 +10,7 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.relay.RelayLink;
 import io.raftlock.server.session.NodeClock;
 
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,22 @@ public final class ClientConnection {
     private int requestsReceived;
     private volatile @Nullable Attachment attachment;
     private volatile boolean isClosed;
+
+    /** The number of the client's move to this connection; see {@link Request.Relay}. */
+    private volatile long move;
+
+    /**
+     * Whether the client has said that it uses this connection or stands by, and so reads routes.
+     */
+    private volatile boolean followsRoutes;
+
+    private volatile boolean isStandingBy;
+
+    /** Whether this is the leader's end of another node's stream. */
+    private volatile boolean isRelayed;
+
+    /** The stream that carries this connection's requests to the leader. It may have ended. */
+    private volatile @Nullable RelayedCalls relay;
 
     ClientConnection(
             RequestRouter router,
@@ -113,12 +130,45 @@ public final class ClientConnection {
     }
 
     void send(ResponseFrame frame) {
+        addCounted(frame);
+        flush();
+    }
+
+    /** Like {@link #add}, for a frame that may be a refusal that the metrics count. */
+    void addCounted(ResponseFrame frame) {
         if (frame.response() instanceof Response.Refused refused
                 && refused.code() == ErrorCode.BUSY) {
             onBusyRefusal.run();
         }
         add(frame);
-        flush();
+    }
+
+    long move() {
+        return move;
+    }
+
+    boolean followsRoutes() {
+        return followsRoutes;
+    }
+
+    boolean isStandingBy() {
+        return isStandingBy;
+    }
+
+    boolean isRelayed() {
+        return isRelayed;
+    }
+
+    boolean isEncrypted() {
+        return channel.isEncrypted();
+    }
+
+    /** Ends the stream to the leader, if there is one; see {@link RelayedCalls#end}. */
+    void endRelay(boolean announces) {
+        RelayedCalls current = relay;
+        if (current != null) {
+            current.end(announces);
+        }
     }
 
     /** Attaches this connection to the session, replacing any previous attachment. */
@@ -184,7 +234,61 @@ public final class ClientConnection {
         if (last != null) {
             last.presence().disconnect(this);
         }
+        endRelay(false);
         router.closed(this);
+    }
+
+    /** Takes the place of the handshake, which the client has made with the relaying node. */
+    void greetRelayed(StreamHeader header) {
+        isRelayed = true;
+        hasReceivedHello = true;
+        version = header.version();
+        move = header.move();
+        caller = header.caller();
+        cancelTimer.run();
+        scheduleIdleCheck();
+        if (router.isAuthenticated(caller)) {
+            onIdentified.run();
+        }
+    }
+
+    /** Notes that the client has moved to this connection. */
+    void use(Request.Relay request) {
+        move = request.move();
+        followsRoutes = true;
+        isStandingBy = false;
+        channel.setSpare(false);
+    }
+
+    /** Notes that the client keeps this connection only as a spare, which renews no session. */
+    void standBy() {
+        followsRoutes = true;
+        isStandingBy = true;
+        channel.setSpare(true);
+        Attachment last = attachment;
+        detach();
+        if (last != null) {
+            last.presence().disconnect(this);
+        }
+    }
+
+    /** Passes the following requests over the link. Returns false if it has closed. */
+    boolean relayOver(RelayLink link, Request.Relay request) {
+        RelayedCalls calls = new RelayedCalls(this, link);
+        relay = calls;
+        return calls.open(
+                new StreamHeader(request.term(), request.move(), version, isEncrypted(), caller));
+    }
+
+    /** Returns whether the request has been passed on to the leader. */
+    private boolean forward(RequestFrame frame) {
+        RelayedCalls current = relay;
+        Request request = frame.request();
+        return current != null
+                && !(request instanceof Request.Relay
+                        || request instanceof Request.StandBy
+                        || request instanceof Request.Authenticate)
+                && current.forward(frame);
     }
 
     /**
@@ -212,7 +316,9 @@ public final class ClientConnection {
         } else if (frame.group() != ProtocolLimits.DEFAULT_GROUP) {
             refuse(frame, ErrorCode.MALFORMED, "there is no lock group " + frame.group());
         } else {
-            router.route(this, frame);
+            if (!forward(frame)) {
+                router.route(this, frame);
+            }
             mayAuthenticate = false;
         }
     }
@@ -226,6 +332,10 @@ public final class ClientConnection {
      * appended to the log.
      */
     public void allRead() {
+        RelayedCalls current = relay;
+        if (current != null) {
+            current.flush();
+        }
         router.onReadComplete();
     }
 
@@ -241,6 +351,9 @@ public final class ClientConnection {
             version = commonVersion;
             if (version >= Request.Kind.AUTHENTICATE.version()) {
                 announceCluster();
+            }
+            if (version >= Request.Kind.RELAY.version()) {
+                router.announceRoutes(this);
             }
             greet(frame.callId(), hello.login());
         } else {

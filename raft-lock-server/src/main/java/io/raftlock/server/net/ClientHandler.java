@@ -5,12 +5,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.ssl.SslHandler;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ProtocolException;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.ConnectionLog;
 
 import org.jspecify.annotations.Nullable;
@@ -27,11 +29,14 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
     /** Closes connections of the client port, and logs the reason. */
     static final ConnectionLog CONNECTION_LOG = new ConnectionLog("client port");
 
+    private final ConnectionLimit limit;
     private final Function<ClientChannel, ClientConnection> connectionFactory;
     private @Nullable ClientConnection connection;
     private boolean hasFailed;
 
-    ClientHandler(Function<ClientChannel, ClientConnection> connectionFactory) {
+    ClientHandler(
+            ConnectionLimit limit, Function<ClientChannel, ClientConnection> connectionFactory) {
+        this.limit = limit;
         this.connectionFactory = connectionFactory;
     }
 
@@ -100,7 +105,7 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
         CONNECTION_LOG.close(ctx.channel(), message);
     }
 
-    private static final class NettyChannel implements ClientChannel {
+    private final class NettyChannel implements ClientChannel {
         private final Channel channel;
         private final Outbox outbox;
         private final AtomicInteger answersWritten = new AtomicInteger();
@@ -118,6 +123,16 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
         @Override
         public String certificateName() {
             return Origin.of(channel).certificateName();
+        }
+
+        @Override
+        public boolean isEncrypted() {
+            return channel.pipeline().get(SslHandler.class) != null;
+        }
+
+        @Override
+        public void setSpare(boolean isSpare) {
+            limit.setSpare(channel, isSpare);
         }
 
         @Override

@@ -160,6 +160,7 @@ public final class ClientListener implements AutoCloseable {
                     channel,
                     new Backpressure(ClientHandler.CONNECTION_LOG),
                     new ClientHandler(
+                            limit,
                             clientChannel ->
                                     currentFrontEnd.open(
                                             clientChannel,

@@ -50,6 +50,11 @@ final class ClientQuotas {
         removeConnection(byConnection.remove(connection));
     }
 
+    /** Stops counting a connection that stays open without a session. */
+    synchronized void release(ClientConnection connection) {
+        removeConnection(byConnection.replace(connection, noClient));
+    }
+
     private void removeConnection(@Nullable Client client) {
         if (client != null && client != noClient) {
             client.connections--;

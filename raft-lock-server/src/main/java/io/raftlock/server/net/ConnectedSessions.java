@@ -31,6 +31,12 @@ final class ConnectedSessions implements LastHeard {
         return presence == null ? OptionalLong.empty() : OptionalLong.of(presence.lastHeardNanos());
     }
 
+    /** See {@link SessionPresence#hasLeft}. */
+    boolean hasLeft(SessionId session, ClientConnection connection) {
+        SessionPresence presence = presences.get(session);
+        return presence != null && presence.hasLeft(connection);
+    }
+
     /** Attaches the session to the connection, replacing its previous connection. */
     SessionPresence attach(SessionId session, ClientConnection connection) {
         long leaderNanos = clock.leaderNanos();

@@ -6,7 +6,10 @@ import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.AgeScan;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.relay.RelayHost;
 import io.raftlock.server.session.NodeClock;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -22,6 +25,7 @@ public final class FrontEnd {
 
     private final Answers answers;
     private final RequestRouter router;
+    private volatile @Nullable Relays relays;
 
     /**
      * Creates a front end.
@@ -66,6 +70,30 @@ public final class FrontEnd {
                 new ClientConnection(router, channel, clock, onBusyRefusal, onIdentified);
         router.opened(connection);
         return connection;
+    }
+
+    /**
+     * Lets this node relay its clients to the leader, and serve those of other nodes. Must be
+     * called before the log starts and clients are served.
+     *
+     * @param maxStreams how many clients each other member may relay to this node
+     */
+    public RelayHost enableRelays(int maxStreams) {
+        // The node with the socket counts the refusals.
+        Relays enabled =
+                new Relays(
+                        router.enableRoutes(),
+                        maxStreams,
+                        (channel, onIdentified) -> open(channel, () -> {}, onIdentified));
+        relays = enabled;
+        return enabled;
+    }
+
+    private void announceTerm(long term) {
+        Relays current = relays;
+        if (current != null) {
+            current.lead(term);
+        }
     }
 
     /** Pushes a state machine event, such as a grant to a waiter, to the affected client. */
@@ -165,6 +193,7 @@ public final class FrontEnd {
      */
     void leaderStarted(long term) {
         uncollected.leaderStarted(term);
+        announceTerm(term);
     }
 
     /**
@@ -189,6 +218,7 @@ public final class FrontEnd {
         // detached afterwards.
         sessions.clear();
         uncollected.leaderStopped();
+        announceTerm(0);
         router.leaderLost();
         router.locks().times().clear();
     }

@@ -36,6 +36,8 @@ public final class RequestRouter {
     private final LockRequests locks;
     private final KeyRequests keys;
     private final Inspections inspections;
+    private final Routes routes;
+    private volatile boolean hasRelays;
 
     private final Set<ClientConnection> connections =
             Collections.synchronizedSet(new LinkedHashSet<>());
@@ -56,6 +58,7 @@ public final class RequestRouter {
         this.answers = answers;
         format = new CommonFormat(log, clock);
         permissions = new Permissions(log);
+        routes = new Routes(facts, log);
         sessionCalls =
                 new SessionCalls(
                         facts,
@@ -90,6 +93,18 @@ public final class RequestRouter {
         return keys;
     }
 
+    /** Starts to announce routes to new connections, and returns them. */
+    Routes enableRoutes() {
+        hasRelays = true;
+        return routes;
+    }
+
+    void announceRoutes(ClientConnection connection) {
+        if (hasRelays) {
+            routes.subscribe(connection);
+        }
+    }
+
     void opened(ClientConnection connection) {
         connections.add(connection);
         quotas.opened(connection);
@@ -98,6 +113,7 @@ public final class RequestRouter {
     void closed(ClientConnection connection) {
         connections.remove(connection);
         quotas.closed(connection);
+        routes.unsubscribe(connection);
     }
 
     /**
@@ -147,12 +163,14 @@ public final class RequestRouter {
         if (!leader.isEmpty()) {
             announceLeader(leader);
         }
+        routes.refresh(/* repeats= */ true);
     }
 
     private void announceLeader(String leader) {
         // A pushed NotLeader carries the leader's address, even if the leader is this node.
         Response response = new Response.NotLeader(leader);
-        List.copyOf(connections)
+        List.copyOf(connections).stream()
+                .filter(connection -> !connection.followsRoutes() && !connection.isRelayed())
                 .forEach(connection -> connection.send(ResponseFrame.PUSH, response));
     }
 
@@ -160,6 +178,7 @@ public final class RequestRouter {
     void leaderLost() {
         String leader = answers.leaderAddress();
         List.copyOf(connections).forEach(connection -> connection.leaderLost(leader));
+        routes.refresh(/* repeats= */ true);
     }
 
     /**
@@ -177,6 +196,15 @@ public final class RequestRouter {
                             new Response.Refused(ErrorCode.MALFORMED, "Hello was sent twice"));
             case AUTHENTICATE ->
                     connection.authenticate(frame, ((Request.Authenticate) request).login());
+            case RELAY -> {
+                connection.use((Request.Relay) request);
+                routes.relay(connection, callId, (Request.Relay) request);
+            }
+            case STAND_BY -> {
+                connection.standBy();
+                quotas.release(connection);
+                routes.describe(connection, callId);
+            }
             case STATUS -> facts.status(status -> connection.send(callId, status));
             case MEMBERS -> facts.members(members -> connection.send(callId, members));
             case DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER, DESCRIBE_PROGRESS ->

@@ -135,6 +135,11 @@ final class SessionCalls {
     }
 
     private void confirmAttach(ClientConnection connection, long callId, SessionId session) {
+        if (sessions.hasLeft(session, connection)) {
+            // This request was delayed, and nobody awaits its answer.
+            connection.send(callId, answers.notLeader());
+            return;
+        }
         log.read(state -> state.clientName(session))
                 .ifPresent(
                         client ->
@@ -153,7 +158,11 @@ final class SessionCalls {
      * not renew the session.
      */
     private boolean attach(ClientConnection connection, SessionId session) {
+        ClientConnection previous = sessions.connectionOf(session);
         SessionPresence presence = sessions.attach(session, connection);
+        if (previous != null && previous.isRelayed() && presence.hasLeft(previous)) {
+            previous.close();
+        }
         connection.attachTo(session, presence);
         if (sessions.isOpen(session, presence)) {
             return true;

@@ -10,7 +10,11 @@ final class SessionPresence {
     private volatile @Nullable ClientConnection connection;
     private volatile long lastHeardNanos;
 
+    /** The number of the client's latest move that has attached the session. */
+    private long move;
+
     SessionPresence(ClientConnection connection, long lastHeardNanos) {
+        move = connection.move();
         this.connection = connection;
         this.lastHeardNanos = lastHeardNanos;
     }
@@ -19,9 +23,18 @@ final class SessionPresence {
         return connection;
     }
 
+    /** Whether the client has since moved on from that connection, and attached another. */
+    synchronized boolean hasLeft(ClientConnection other) {
+        return other.move() != 0 && other.move() < move;
+    }
+
+    /** Makes the connection the session's, unless the client {@linkplain #hasLeft has left} it. */
     synchronized void connect(ClientConnection newConnection, long leaderNanos) {
-        connection = newConnection;
-        lastHeardNanos = leaderNanos;
+        if (!hasLeft(newConnection)) {
+            connection = newConnection;
+            move = Math.max(move, newConnection.move());
+            lastHeardNanos = leaderNanos;
+        }
     }
 
     synchronized void disconnect(ClientConnection oldConnection) {

@@ -9,15 +9,17 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
  * Limits the connections of a port so that untrusted callers cannot lock others out. A connection
  * is untrusted until {@link #trust} is called. When the port is full, a new connection evicts the
- * oldest untrusted connection of the host with the most untrusted connections. For use by any
- * thread.
+ * oldest untrusted connection of the host with the most untrusted connections, or else the newest
+ * spare. For use by any thread.
  */
 public final class ConnectionLimit {
     /**
@@ -26,7 +28,7 @@ public final class ConnectionLimit {
      */
     static final long HANDSHAKE_ALLOWANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record Slot(Channel channel, String host, long acceptedNanos) {}
+    private record Slot(Channel channel, String host, long acceptedNanos, long number) {}
 
     private final int maxConnections;
     private final ConnectionLog log;
@@ -35,6 +37,14 @@ public final class ConnectionLimit {
 
     /** Untrusted connections by host, oldest first. No set is empty. */
     private final Map<String, Set<Slot>> untrustedByHost = new HashMap<>();
+
+    /**
+     * The spares, by the order of their admission. The newest is evicted first, so that clients
+     * that return for a spare displace each other and back off, while the others keep theirs.
+     */
+    private final NavigableSet<Slot> spares = new TreeSet<>(Comparator.comparingLong(Slot::number));
+
+    private long admitted;
 
     public ConnectionLimit(int maxConnections, ConnectionLog log) {
         this(maxConnections, log, channel -> true);
@@ -53,25 +63,31 @@ public final class ConnectionLimit {
 
     /** Counts a new connection until it is closed, or returns false if there is no room for it. */
     public boolean admit(Channel channel, long nowNanos) {
-        Slot slot = new Slot(channel, hostOf(channel), nowNanos);
+        String host = hostOf(channel);
         Slot victim = null;
+        boolean isSpare = false;
         synchronized (this) {
+            Slot slot = new Slot(channel, host, nowNanos, ++admitted);
             if (slots.size() == maxConnections || !hasDescriptor.test(channel)) {
                 victim = chooseVictim(slot);
+                if (victim == null) {
+                    victim = spares.pollLast();
+                    isSpare = true;
+                }
                 if (victim == null) {
                     return false;
                 }
                 forget(victim.channel());
             }
             slots.put(channel, slot);
-            untrustedByHost.computeIfAbsent(slot.host(), host -> new LinkedHashSet<>()).add(slot);
+            untrustedByHost.computeIfAbsent(host, same -> new LinkedHashSet<>()).add(slot);
         }
         channel.closeFuture().addListener(closed -> forget(channel));
         if (victim != null) {
             log.close(
                     victim.channel(),
-                    "all %d connections are in use, and this one is unauthenticated"
-                            .formatted(count()));
+                    "all %d connections are in use, and this one is %s"
+                            .formatted(count(), isSpare ? "a spare" : "unauthenticated"));
         }
         return true;
     }
@@ -81,12 +97,23 @@ public final class ConnectionLimit {
         removeUntrusted(slots.get(channel));
     }
 
+    /** Sets whether the connection's client can do without it. */
+    public synchronized void setSpare(Channel channel, boolean isSpare) {
+        Slot slot = slots.get(channel);
+        if (slot != null && isSpare) {
+            spares.add(slot);
+        } else if (slot != null) {
+            spares.remove(slot);
+        }
+    }
+
     /** Returns how many connections are open. */
     public synchronized int count() {
         return slots.size();
     }
 
     private synchronized void forget(Channel channel) {
+        setSpare(channel, false);
         removeUntrusted(slots.remove(channel));
     }
 

@@ -224,7 +224,7 @@ class LoadBalancerTest extends SimulatedClient {
         assertThat(failureOf(tried))
                 .isInstanceOf(ClusterUnavailableException.class)
                 .hasMessageContaining("does not relay to the leader at 10.0.0.1:1")
-                .hasMessageContaining("upgrade the nodes");
+                .hasMessageContaining("0.5.0 or later");
         assertThat(connects).isLessThan(70);
     }
 

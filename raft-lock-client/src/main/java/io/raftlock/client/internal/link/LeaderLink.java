@@ -41,6 +41,7 @@ public final class LeaderLink {
     private final CredentialsCheck credentialsCheck;
 
     private @Nullable NodeConnection used;
+    private long moves;
     private long usedSinceNanos;
     private boolean isConfirmed;
     private boolean hasCheckedCredentials;
@@ -298,6 +299,7 @@ public final class LeaderLink {
             isConfirmed = staysConfirmed;
             hasCheckedCredentials = false;
             dialer.restartBackground();
+            next.use(++moves);
             owner.linkUp();
         }
     }

@@ -54,6 +54,9 @@ final class NodeConnection implements Transport.Listener {
     private Offer offer = Offer.UNTRIED;
     private long offeredNanos;
 
+    /** Whether the node reports its routes. An older one reveals less, and only when asked. */
+    private boolean hasRoutes;
+
     /** Rises each time that the link leaves this connection, which makes its requests obsolete. */
     private int turn;
 
@@ -231,6 +234,13 @@ final class NodeConnection implements Transport.Listener {
         socket.send(OlderNodes.frame(conversation, callId, request, membersVersion));
     }
 
+    /** Prepares the node for the link's requests, which may follow at once. */
+    void use(long move) {
+        if (hasRoutes) {
+            send(new Request.Relay(offer.term(), move), (response, sentNanos) -> {});
+        }
+    }
+
     /** Asks the node for its offer, unless it has been asked within the interval. */
     void pingEvery(long intervalNanos) {
         if (!isPinging
@@ -238,7 +248,10 @@ final class NodeConnection implements Transport.Listener {
                         || alarm.hasPassed(pingedNanos + intervalNanos))) {
             isPinging = true;
             pingedNanos = alarm.nowNanos();
-            send(Purpose.PING, OlderNodes.ping(conversation), (response, sentNanos) -> {});
+            send(
+                    Purpose.PING,
+                    hasRoutes ? new Request.StandBy() : OlderNodes.ping(conversation),
+                    (response, sentNanos) -> {});
         }
     }
 
@@ -285,6 +298,8 @@ final class NodeConnection implements Transport.Listener {
             answered(call, frame);
         } else if (frame.response() instanceof ClusterIdentity identity) {
             handshake.pushed(identity);
+        } else if (frame.response() instanceof Response.Route route) {
+            routeReported(route);
         } else if (frame.isPush() && isReady) {
             // What a node says counts only once its cluster is accepted.
             pushed(frame.response());
@@ -327,7 +342,10 @@ final class NodeConnection implements Transport.Listener {
             return false;
         }
         learnMembers(frame.members());
-        if (call.purpose == Purpose.PING && response instanceof Response.Unknown) {
+        if (response instanceof Response.Route route) {
+            routeReported(route);
+        } else if (call.purpose == Purpose.PING
+                && (hasRoutes || response instanceof Response.Unknown)) {
             withdraw(null);
         } else if (call.purpose == Purpose.PING || offer.kind() == Offer.Kind.UNTRIED) {
             setOffer(Offer.LEADS);
@@ -355,6 +373,11 @@ final class NodeConnection implements Transport.Listener {
             return;
         }
         Address leader = Address.parseReported(notLeader.leaderAddress()).orElse(null);
+        if (hasRoutes) {
+            // A route follows, if there is one.
+            withdraw(leader);
+            return;
+        }
         if (leader != null && leadsTo(leader)) {
             setOffer(Offer.LEADS);
             return;
@@ -366,15 +389,30 @@ final class NodeConnection implements Transport.Listener {
         }
     }
 
+    private void routeReported(Response.Route route) {
+        hasRoutes = true;
+        Offer previous = offer;
+        Offer next = Offer.of(route);
+        if (!next.equals(previous)) {
+            setOffer(next);
+        }
+        if (next.kind() != previous.kind() || next.term() != previous.term()) {
+            context.owner().withdrew(this);
+        }
+    }
+
     private void withdraw(@Nullable Address leader) {
-        setOffer(new Offer(Offer.Kind.NOTHING, offer.term(), leader));
+        Address named = leader == null && hasRoutes ? offer.leader() : leader;
+        setOffer(new Offer(Offer.Kind.NOTHING, offer.term(), named));
         context.owner().withdrew(this);
     }
 
     private void setOffer(Offer next) {
         offer = next;
         offeredNanos = quietSinceNanos;
-        context.endpoints().offered(address, next);
+        if (isReady) {
+            context.endpoints().offered(address, next);
+        }
     }
 
     @Override
@@ -459,6 +497,7 @@ final class NodeConnection implements Transport.Listener {
                     context.endpoints().learn(address);
                 }
                 context.endpoints().reached(address, id);
+                setOffer(offer);
                 context.owner().changed();
             }
         }

@@ -1,5 +1,7 @@
 package io.raftlock.client.internal.link;
 
+import io.raftlock.protocol.Response;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,14 @@ record Offer(Kind kind, long term, @Nullable Address leader) {
         /** An older node, which reveals whether it leads only by answering a request. */
         UNTRIED,
         NOTHING
+    }
+
+    static Offer of(Response.Route route) {
+        Kind unlessLeading = route.relays() ? Kind.RELAYS : Kind.NOTHING;
+        return new Offer(
+                route.leads() ? Kind.LEADS : unlessLeading,
+                route.term(),
+                Address.parseReported(route.leaderAddress()).orElse(null));
     }
 
     boolean mayServe() {

@@ -40,9 +40,11 @@ import io.raftlock.server.raft.storage.DiskSpace;
 import io.raftlock.server.raft.storage.RollbackMark;
 import io.raftlock.server.raft.transport.NettyRpcServer;
 import io.raftlock.server.raft.transport.PeerFormats;
+import io.raftlock.server.raft.transport.RelayNetwork;
 import io.raftlock.server.raft.transport.Replication;
 import io.raftlock.server.raft.transport.TransportNodeOptions;
 import io.raftlock.server.raft.transport.TransportSettings;
+import io.raftlock.server.relay.RelayHost;
 import io.raftlock.thread.Daemons;
 
 import org.jspecify.annotations.Nullable;
@@ -99,6 +101,8 @@ public final class RaftGroup implements ReplicatedLog {
     private volatile @Nullable NettyRpcServer server;
     private volatile @Nullable CheckedLog checkedLog;
     private volatile @Nullable LeaderWatch leaderWatch;
+    private volatile @Nullable RelayHost relayHost;
+    private volatile @Nullable RelayNetwork relays;
 
     private volatile boolean isStopped;
     private volatile LongSupplier tokenFloor = () -> 0;
@@ -159,6 +163,13 @@ public final class RaftGroup implements ReplicatedLog {
      */
     public void liftTokensAbove(LongSupplier floor) {
         tokenFloor = floor;
+    }
+
+    /**
+     * Connects the host to the other members by relay links. Must be called before {@link #start}.
+     */
+    public void relayFor(RelayHost host) {
+        relayHost = host;
     }
 
     /** Sets the observer of changes to lock holds. Must be called before {@link #start}. */
@@ -252,6 +263,7 @@ public final class RaftGroup implements ReplicatedLog {
             progress.start(newNode, log, transport, failures);
             catchUp.start(log, rpcServer.leaderRequests());
             members.watchJoin(newNode, rpcServer.leaderRequests());
+            startRelays(rpcServer, transport, joining);
             rpcServer.init(null);
             dataGuard.watch(storage.files(), log::snapshot, this::replaceSnapshot);
             diskWatch.start(dataGuard::check);
@@ -264,6 +276,18 @@ public final class RaftGroup implements ReplicatedLog {
                     "the engine failed to start with data directory %s (%s): see its messages above"
                             .formatted(settings.storage().directory(), failure),
                     failure);
+        }
+    }
+
+    private void startRelays(
+            NettyRpcServer rpcServer, TransportSettings transport, Joining joining) {
+        RelayHost host = relayHost;
+        if (host != null) {
+            RelayNetwork network =
+                    new RelayNetwork(
+                            transport, host, joining.registry()::knowsCluster, members::idAt);
+            relays = network;
+            network.start(rpcServer);
         }
     }
 
@@ -358,6 +382,7 @@ public final class RaftGroup implements ReplicatedLog {
         if (watch != null) {
             watch.close();
         }
+        Optional.ofNullable(relays).ifPresent(RelayNetwork::close);
         NettyRpcServer rpcServer = server;
         if (rpcServer != null) {
             rpcServer.shutdown();

@@ -145,7 +145,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
      * Extracts the host from a peer id, which is a host, a port and further numbers, separated by
      * colons.
      */
-    private static String hostOf(String sender) {
+    static String hostOf(String sender) {
         boolean isIpv6 = sender.startsWith("[");
         int end = sender.indexOf(isIpv6 ? ']' : ':');
         return end < 0 ? sender : sender.substring(isIpv6 ? 1 : 0, end);

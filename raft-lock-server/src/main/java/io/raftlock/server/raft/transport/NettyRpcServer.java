@@ -19,9 +19,11 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.server.wire.Backpressure;
 import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.FirstRequestTimeout;
+import io.raftlock.server.wire.SocketWriter;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -53,8 +55,11 @@ public final class NettyRpcServer implements RpcServer {
      */
     static final int MAX_CONNECTIONS = 64;
 
-    /** Enough event loops for each connection in a cluster of five to have its own. */
-    private static final int LOOPS = 12;
+    /**
+     * Enough event loops for each connection to have its own: every peer has one for calls, one for
+     * heartbeats, one for pings and one for relayed clients. A loop starts its thread on first use.
+     */
+    private static final int LOOPS = 4 * (ProtocolLimits.MAX_MEMBERS - 1);
 
     private static final WriteBufferWaterMark RESPONSE_WATER_MARK =
             new WriteBufferWaterMark(512 << 10, 1 << 20);
@@ -70,6 +75,7 @@ public final class NettyRpcServer implements RpcServer {
     private final EventLoopGroup acceptor = Sockets.loops(1, "raft-accept");
     private final EventLoopGroup loops = new InboundLoops(LOOPS);
     private volatile @Nullable Channel serverChannel;
+    private volatile @Nullable RelayNetwork relays;
     private volatile SenderFilter senderFilter = SenderFilter.ACCEPT_ALL;
     private volatile BiConsumer<String, Channel> leaderListener = (sender, connection) -> {};
     private volatile LogId lastSnapshotEntry = new LogId();
@@ -154,6 +160,10 @@ public final class NettyRpcServer implements RpcServer {
         senderFilter = new SenderFilter(nodes);
     }
 
+    void acceptRelays(RelayNetwork network) {
+        relays = network;
+    }
+
     /** Notifies {@code detector} of the first append request on each connection. */
     public void reportLeadersTo(CrashDetector detector) {
         leaderListener = detector::watch;
@@ -182,15 +192,17 @@ public final class NettyRpcServer implements RpcServer {
         }
         connections.add(channel);
         security.secureInbound(channel.pipeline());
+        SocketWriter writer = security.writer(channel);
         Pipelines.addFraming(
                 channel.pipeline(),
                 RaftMessage.Direction.REQUEST,
                 // With TLS, only an authenticated node gets as far as its first request.
                 new FirstRequestTimeout(() -> limit.trust(channel)),
                 new Backpressure(CloseOnError.CONNECTION_LOG),
+                new RelayEntrance(writer, () -> relays),
                 new InboundConnection(
                         channel,
-                        security.writer(channel),
+                        writer,
                         processors,
                         () -> senderFilter,
                         introductions,

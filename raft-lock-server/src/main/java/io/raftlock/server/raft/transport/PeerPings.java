@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,9 @@ public final class PeerPings {
      */
     private static final String CLIENT_PREFIX = "client=";
 
+    /** The extra field with which a response announces that the node accepts relay links. */
+    private static final int RELAY_FIELD = 14;
+
     private static final PingRequest PING = PingRequest.newBuilder().setSendTimestamp(0).build();
 
     /** Also asks the peer to probe its links. Older versions ignore the timestamp. */
@@ -57,10 +61,12 @@ public final class PeerPings {
     public record Reply(long nanos, String clientAddress, Optional<PeerReport> report) {}
 
     private final ConcurrentMap<Endpoint, Reply> replies = new ConcurrentHashMap<>();
+    private final Set<Endpoint> relayingPeers = ConcurrentHashMap.newKeySet();
     private final LongSupplier nanoTime;
     private final LinkProbes probes;
     private volatile String ownClientAddress = "";
     private volatile UnknownFieldSet ownReport = UnknownFieldSet.getDefaultInstance();
+    private volatile boolean offersRelays;
     private volatile boolean isUrgent;
     private volatile boolean isRequestingProbes;
 
@@ -76,6 +82,15 @@ public final class PeerPings {
     /** Sets the client address with which this node answers pings. */
     public void advertise(String clientAddress) {
         ownClientAddress = clientAddress;
+    }
+
+    void offerRelays() {
+        offersRelays = true;
+    }
+
+    /** Returns when the peer's last reply arrived, if it says that the peer accepts relay links. */
+    Optional<Long> relayOffer(Endpoint peer) {
+        return lastReply(peer).filter(reply -> relayingPeers.contains(peer)).map(Reply::nanos);
     }
 
     /** Sets the report with which this node answers pings. */
@@ -111,6 +126,7 @@ public final class PeerPings {
     /** Forgets former members. */
     void retain(Collection<Endpoint> peers) {
         replies.keySet().retainAll(peers);
+        relayingPeers.retainAll(peers);
     }
 
     /**
@@ -160,6 +176,11 @@ public final class PeerPings {
             if (lastReply(peer).isEmpty()) {
                 LOG.info("Connected to peer {}", peer);
             }
+            if (reply.getUnknownFields().hasField(RELAY_FIELD)) {
+                relayingPeers.add(peer);
+            } else {
+                relayingPeers.remove(peer);
+            }
             replies.put(
                     peer,
                     new Reply(
@@ -174,7 +195,10 @@ public final class PeerPings {
         return ErrorResponse.newBuilder()
                 .setErrorCode(0)
                 .setErrorMsg(CLIENT_PREFIX + ownClientAddress)
-                .setUnknownFields(ownReport)
+                .setUnknownFields(
+                        offersRelays
+                                ? ownReport.toBuilder().mergeVarintField(RELAY_FIELD, 1).build()
+                                : ownReport)
                 .build();
     }
 

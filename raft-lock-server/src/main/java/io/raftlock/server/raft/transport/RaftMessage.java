@@ -14,6 +14,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
+import com.google.protobuf.Any;
+import com.google.protobuf.BytesValue;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Int32Value;
@@ -52,7 +54,14 @@ public enum RaftMessage {
     READ_INDEX_RESPONSE(14, Direction.RESPONSE, ReadIndexResponse.getDefaultInstance()),
     /** Asks a node for the newest format of entries and snapshots that it reads. */
     FORMAT_REQUEST(15, Direction.REQUEST, Empty.getDefaultInstance()),
-    FORMAT_RESPONSE(16, Direction.RESPONSE, Int32Value.getDefaultInstance());
+    FORMAT_RESPONSE(16, Direction.RESPONSE, Int32Value.getDefaultInstance()),
+    /**
+     * Opens a relay link by naming the sender, and then carries its batches; see {@link
+     * RelayEntrance}.
+     */
+    RELAY_REQUEST(17, Direction.REQUEST, BytesValue.getDefaultInstance()),
+    /** Carries batches back in its value. Each message needs a class of its own. */
+    RELAY_RESPONSE(18, Direction.RESPONSE, Any.getDefaultInstance());
 
     /** The direction of a message on its connection. Its code is part of each frame. */
     enum Direction {

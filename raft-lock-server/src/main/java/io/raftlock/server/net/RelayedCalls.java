@@ -1,0 +1,104 @@
+package io.raftlock.server.net;
+
+import io.netty.buffer.ByteBuf;
+import io.raftlock.protocol.FramePipeline;
+import io.raftlock.protocol.MessageCodec;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.server.relay.RelayLink;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A follower's end of one client's stream to the leader. It passes frames on, and never answers,
+ * repeats or invents a request. For use by any thread; guarded by this object.
+ */
+final class RelayedCalls implements RelayLink.Receiver {
+    private static final Response LOST = new Response.Unknown("the relay to the leader has ended");
+
+    private final ClientConnection client;
+    private final RelayLink link;
+
+    /** How many requests with each call id await an answer. Only a faulty client repeats an id. */
+    private final Map<Long, Integer> unanswered = new LinkedHashMap<>();
+
+    private RelayLink.@Nullable Stream stream;
+
+    RelayedCalls(ClientConnection client, RelayLink link) {
+        this.client = client;
+        this.link = link;
+    }
+
+    /** Returns false if the link has closed. */
+    synchronized boolean open(StreamHeader header) {
+        stream = link.open(header.encode(), this);
+        return stream != null;
+    }
+
+    /** Queues the request for the next flush, or returns false if the stream has ended. */
+    synchronized boolean forward(RequestFrame frame) {
+        if (stream == null) {
+            return false;
+        }
+        stream.write(out -> FramePipeline.writeFrame(frame, out));
+        unanswered.merge(frame.callId(), 1, Integer::sum);
+        return true;
+    }
+
+    void flush() {
+        link.flush();
+    }
+
+    @Override
+    public synchronized void received(ByteBuf bytes) {
+        ResponseFrame frame = MessageCodec.decodeResponse(bytes);
+        if (stream != null) {
+            unanswered.computeIfPresent(
+                    frame.callId(), (id, count) -> count == 1 ? null : count - 1);
+            client.addCounted(frame);
+        }
+    }
+
+    @Override
+    public void allRead() {
+        client.flushNow();
+    }
+
+    @Override
+    public void closed() {
+        end(!client.isStandingBy());
+    }
+
+    /**
+     * Closes the stream. The outcome of its unanswered requests is unknown.
+     *
+     * @param announces whether to tell the client that this connection has lost the leader. That
+     *     precedes any answer of this node's own
+     */
+    synchronized void end(boolean announces) {
+        if (stream == null) {
+            return;
+        }
+        stream.close();
+        stream = null;
+        List<ResponseFrame> frames = new ArrayList<>();
+        if (announces) {
+            frames.add(new ResponseFrame(ResponseFrame.PUSH, new Response.NotLeader("")));
+        }
+        unanswered.forEach(
+                (callId, count) -> {
+                    for (int i = 0; i < count; i++) {
+                        frames.add(new ResponseFrame(callId, LOST));
+                    }
+                });
+        unanswered.clear();
+        frames.forEach(client::add);
+        client.flush();
+    }
+}

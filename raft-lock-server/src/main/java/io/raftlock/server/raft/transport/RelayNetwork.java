@@ -1,0 +1,177 @@
+package io.raftlock.server.raft.transport;
+
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.raftlock.server.relay.RelayHost;
+import io.raftlock.server.wire.Initializer;
+import io.raftlock.server.wire.SocketWriter;
+import io.raftlock.server.wire.Sockets;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Keeps a relay link to every member whose pings announce support, so that a failover needs no
+ * handshake, and decides who may open one to this node. The links have their own event loop, which
+ * owns this state, so they never delay Raft.
+ */
+public final class RelayNetwork implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayNetwork.class);
+
+    private static final long RECONNECT_MILLIS = 300;
+    private static final long HANDSHAKE_TIMEOUT_MILLIS = 5_000;
+
+    private final TransportSettings settings;
+    private final RelayHost host;
+    private final BooleanSupplier knowsCluster;
+    private final Function<Endpoint, String> memberIdAt;
+    private final EventLoopGroup loop = Sockets.loops(1, "relay-out");
+    private final Bootstrap bootstrap = Sockets.client().group(loop);
+    private final Map<Endpoint, Attempt> attempts = new HashMap<>();
+
+    /** When each peer's link was last seen open, by {@link System#nanoTime}. */
+    private record Attempt(Channel channel, long openNanos) {}
+
+    /**
+     * Creates the network, which does nothing until {@link #start}.
+     *
+     * @param knowsCluster whether this node can tell its cluster's members from other nodes
+     */
+    public RelayNetwork(
+            TransportSettings settings,
+            RelayHost host,
+            BooleanSupplier knowsCluster,
+            Function<Endpoint, String> memberIdAt) {
+        this.settings = settings;
+        this.host = host;
+        this.knowsCluster = knowsCluster;
+        this.memberIdAt = memberIdAt;
+    }
+
+    /** Starts to accept links on the server, and to open them to the other members. */
+    public void start(NettyRpcServer server) {
+        server.acceptRelays(this);
+        settings.pings().offerRelays();
+        Future<?> unused =
+                loop.scheduleWithFixedDelay(
+                        this::connectMembers, 0, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    RelayHost host() {
+        return host;
+    }
+
+    /** Returns why the node with this Raft address must not relay. For use by any thread. */
+    Optional<String> objectionTo(String sender, String introduction) {
+        if (introduction.isEmpty()
+                || !knowsCluster.getAsBoolean()
+                || settings.peers().get().stream()
+                        .map(Endpoint::toString)
+                        .noneMatch(sender::equals)) {
+            return Optional.of("is not known as a member of this cluster");
+        }
+        return Optional.ofNullable(settings.introductions().checkCaller(introduction));
+    }
+
+    private void connectMembers() {
+        List<Endpoint> members = settings.peers().get();
+        for (Endpoint peer : List.copyOf(attempts.keySet())) {
+            if (!members.contains(peer)) {
+                Sockets.close(attempts.remove(peer).channel());
+            }
+        }
+        for (Endpoint peer : members) {
+            Attempt last = attempts.get(peer);
+            Optional<Long> offeredNanos = settings.pings().relayOffer(peer);
+            if (last != null && last.channel().isOpen()) {
+                attempts.put(peer, new Attempt(last.channel(), System.nanoTime()));
+            } else if (offeredNanos.isPresent()
+                    && (last == null || offeredNanos.get() - last.openNanos() > 0)) {
+                // Each attempt needs a new offer, since the peer may return with an old version.
+                attempts.put(peer, new Attempt(connect(peer), System.nanoTime()));
+            }
+        }
+    }
+
+    private Channel connect(Endpoint peer) {
+        Initializer handlers =
+                new Initializer(
+                        channel -> {
+                            settings.security().secureOutbound(channel.pipeline(), peer);
+                            Pipelines.addFraming(
+                                    channel.pipeline(),
+                                    RaftMessage.Direction.RESPONSE,
+                                    new Handshake(peer, channel));
+                        });
+        return bootstrap.clone().handler(handlers).connect(peer.getIp(), peer.getPort()).channel();
+    }
+
+    @Override
+    public void close() {
+        Sockets.stop(loop);
+    }
+
+    /** Introduces this node, checks the peer, and asks it for a relay link. */
+    private final class Handshake extends SimpleChannelInboundHandler<Frame> {
+        private final Endpoint peer;
+        private final SocketWriter writer;
+        private final Future<?> timeout;
+        private boolean isPeerAccepted;
+
+        Handshake(Endpoint peer, Channel channel) {
+            this.peer = peer;
+            writer = settings.security().writer(channel);
+            timeout =
+                    channel.eventLoop()
+                            .schedule(
+                                    () -> Sockets.close(channel),
+                                    HANDSHAKE_TIMEOUT_MILLIS,
+                                    TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext ctx) {
+            Frame introduction =
+                    Frame.of(0, IntroductionText.encodeRequest(settings.introductions().own()));
+            Frame request =
+                    Frame.of(1, BytesValue.of(ByteString.copyFromUtf8(settings.self().toString())));
+            writer.send(introduction.encode(ctx.alloc()), () -> {});
+            writer.send(request.encode(ctx.alloc()), () -> {});
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, Frame answer) {
+            if (answer.type() == RaftMessage.FORMAT_RESPONSE) {
+                isPeerAccepted =
+                        settings.introductions().checkPeer(IntroductionText.decode(answer.body()))
+                                == null;
+            } else if (answer.type() == RaftMessage.RELAY_RESPONSE && isPeerAccepted) {
+                timeout.cancel(false);
+                RelayConnection wire =
+                        new RelayConnection(ctx.channel(), writer, RaftMessage.RELAY_REQUEST);
+                ctx.pipeline().replace(this, null, wire);
+                wire.serve(same -> host.dialed(memberIdAt.apply(peer), wire));
+            } else {
+                LOG.debug(
+                        "No relay link to {}: {}", peer, IntroductionText.refusalIn(answer.body()));
+                Sockets.close(ctx.channel());
+            }
+        }
+    }
+}
