@@ -55,7 +55,7 @@ public final class EmbeddedNode implements AutoCloseable {
     }
 
     /**
-     * Returns whether this node is the leader or follows one. If not, the cluster may still serve
+     * Returns whether this node is the leader or reaches it. If not, the cluster may still serve
      * clients at the other nodes.
      */
     public boolean isServing() {

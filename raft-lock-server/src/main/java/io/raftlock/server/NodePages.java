@@ -55,6 +55,9 @@ final class NodePages implements AdminPages {
         if (leadership.leading()) {
             return servingHealth(nodeId + " leads in term " + leadership.term());
         }
+        if (leadership.isCutOff()) {
+            return new Health(false, nodeId + " " + leadership.problem());
+        }
         if (!leadership.isServing(nodeId)) {
             return new Health(false, nodeId + " knows no leader: state " + leadership.role());
         }

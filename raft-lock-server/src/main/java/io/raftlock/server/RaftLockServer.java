@@ -11,6 +11,7 @@ import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.RedisConfig;
 import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.gateway.LeaderProbe;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.metrics.ActivityRecorder;
 import io.raftlock.server.metrics.ClusterHealth;
@@ -77,6 +78,7 @@ public final class RaftLockServer implements AutoCloseable {
     private volatile @Nullable ActivityRecorder activity;
     private volatile @Nullable ApiListener api;
     private volatile @Nullable RedisListener redis;
+    private volatile @Nullable LeaderProbe leaderProbe;
 
     private RaftLockServer(NodeConfig nodeConfig, long stateLimitBytes, FatalHandler fatalHandler) {
         config = nodeConfig.server();
@@ -203,6 +205,11 @@ public final class RaftLockServer implements AutoCloseable {
         if (nodeConfig.redis().address().isPresent()) {
             openRedis(nodeConfig.redis().address().get());
         }
+        if (api != null || redis != null) {
+            leaderProbe = new LeaderProbe(gatewayNode(), tls == null ? null : tls.anonymousLinks());
+            group.watchLeader(leaderProbe::lastAnswerNanos);
+            leaderProbe.start();
+        }
         LockService service =
                 new LockService(
                         description, administrator, group, clock, tickLoop, stateLimitBytes);
@@ -320,7 +327,7 @@ public final class RaftLockServer implements AutoCloseable {
                 failure);
     }
 
-    /** Returns whether the node is the leader or follows one, with a human-readable description. */
+    /** Returns whether the node is the leader or reaches it, with a human-readable description. */
     public AdminPages.Health health() {
         return pages.health();
     }
@@ -376,6 +383,9 @@ public final class RaftLockServer implements AutoCloseable {
         }
         if (redis != null) {
             redis.close();
+        }
+        if (leaderProbe != null) {
+            leaderProbe.close();
         }
     }
 

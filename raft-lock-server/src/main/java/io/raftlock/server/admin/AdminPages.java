@@ -12,7 +12,7 @@ public interface AdminPages {
     /**
      * The health of a node.
      *
-     * @param isServing whether the node is the leader or knows of one
+     * @param isServing whether the node is the leader or reaches it
      * @param text a human-readable one-line description
      */
     record Health(boolean isServing, String text) {}

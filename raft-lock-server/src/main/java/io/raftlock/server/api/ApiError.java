@@ -38,6 +38,7 @@ final class ApiError extends RuntimeException {
 
     private final int status;
     private final Enum<?> code;
+    private final boolean isHealthReport;
 
     ApiError(Code code, String message) {
         this(code.status, code, message);
@@ -48,9 +49,21 @@ final class ApiError extends RuntimeException {
     }
 
     private ApiError(int status, Enum<?> code, String message) {
+        this(status, code, message, false);
+    }
+
+    private ApiError(int status, Enum<?> code, String message, boolean isHealthReport) {
         super(message, null, false, false);
         this.status = status;
         this.code = code;
+        this.isHealthReport = isHealthReport;
+    }
+
+    /**
+     * Returns the answer to a failed health check, which has {@code canGrant} like a passed one.
+     */
+    static ApiError unhealthy(String message) {
+        return new ApiError(Code.NO_LEADER.status, Code.NO_LEADER, message, true);
     }
 
     static ApiError malformed(String message) {
@@ -119,6 +132,10 @@ final class ApiError extends RuntimeException {
 
     boolean is(Enum<?> other) {
         return code == other;
+    }
+
+    boolean isHealthReport() {
+        return isHealthReport;
     }
 
     int status() {

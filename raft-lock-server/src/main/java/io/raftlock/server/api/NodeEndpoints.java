@@ -44,9 +44,10 @@ final class NodeEndpoints {
      * Reports health without details, because this endpoint is exempt from the cross-site checks.
      */
     private CompletableFuture<ObjectNode> health() {
-        if (!node.gateway().leadership().isServing(config.nodeId())) {
-            throw new ApiError(
-                    ApiError.Code.NO_LEADER, "this node knows of no leader: use another node");
+        Leadership leadership = node.gateway().leadership();
+        if (!leadership.isServing(config.nodeId())) {
+            throw ApiError.unhealthy(
+                    "this node %s: use another node".formatted(leadership.problem()));
         }
         boolean canGrant = ClusterHealth.canGrant(node.progress());
         return CompletableFuture.completedFuture(

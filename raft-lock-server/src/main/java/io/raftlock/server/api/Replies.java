@@ -34,8 +34,9 @@ final class Replies {
 
     static FullHttpResponse error(ApiError error) {
         HttpResponseStatus status = HttpResponseStatus.valueOf(error.status());
+        ObjectNode body = object().put("code", error.code()).put("message", error.getMessage());
         FullHttpResponse response =
-                json(status, object().put("code", error.code()).put("message", error.getMessage()));
+                json(status, error.isHealthReport() ? body.put("canGrant", false) : body);
         if (status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)) {
             response.headers().setInt(HttpHeaderNames.RETRY_AFTER, 1);
         }

@@ -6,6 +6,7 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.server.config.HostPort;
+import io.raftlock.server.log.Leadership;
 
 import org.jspecify.annotations.Nullable;
 
@@ -356,12 +357,26 @@ final class Commands {
      */
     private Task ping(List<String> words) {
         Words.requireCount(words, 1, 2);
-        if ((sentinel.isSubscribed() || locks.isSubscribed()) && respVersion == 2) {
+        boolean isSubscribed = sentinel.isSubscribed() || locks.isSubscribed();
+        if (isSubscribed && respVersion == 2) {
             Reply text = new Reply.Bulk(words.size() == 1 ? "" : words.get(1));
             return Task.done(new Reply.Array(List.of(new Reply.Bulk("pong"), text)));
         }
         Reply pong = words.size() == 1 ? new Reply.Status("PONG") : new Reply.Bulk(words.get(1));
-        return Task.exclusive(() -> shared.upstreams().awaitLeader().thenApply(unused -> pong));
+        return Task.exclusive(
+                () ->
+                        shared.upstreams()
+                                .awaitLeader()
+                                .thenApply(
+                                        unused -> {
+                                            Leadership leadership = shared.node().leadership();
+                                            // A subscriber would drop its connection, and may not
+                                            // subscribe again.
+                                            if (leadership.isCutOff() && !isSubscribed) {
+                                                throw Refusal.cutOff(leadership);
+                                            }
+                                            return pong;
+                                        }));
     }
 
     private Task select(List<String> words) {

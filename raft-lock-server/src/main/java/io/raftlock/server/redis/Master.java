@@ -62,7 +62,8 @@ final class Master {
         if (address == null && queryLink == null && !leaderId.isEmpty()) {
             queryLeader(leadership);
         }
-        return address;
+        // A node that is cut off cannot stand in for a leader without a Redis port.
+        return leadership.isCutOff() && ownAddress.equals(address) ? null : address;
     }
 
     private void queryLeader(Leadership leadership) {

@@ -3,6 +3,7 @@ package io.raftlock.server.redis;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.gateway.GatewayPlatform;
+import io.raftlock.server.log.Leadership;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Tracks the open connections, to notify subscribers of a new Sentinel {@link Master} and to
- * disconnect all clients if the node has no leader. Clients and load balancers look for another
- * node only after a disconnect.
+ * disconnect clients if the node has no leader or is cut off from it. Clients and load balancers
+ * look for another node only after a disconnect.
  */
 final class OpenConnections {
     /**
@@ -111,11 +113,18 @@ final class OpenConnections {
             long nowNanos = platform.nanoTime();
             previousTickNanos = lastTickNanos;
             lastTickNanos = nowNanos;
-            if (!node.leadership().leaderId().isEmpty()) {
+            Leadership leadership = node.leadership();
+            if (!leadership.leaderId().isEmpty()) {
                 leaderSeenNanos = nowNanos;
                 publishMasterChange(nowNanos);
+                if (leadership.isCutOff()) {
+                    // Subscribers stay: this node still wakes them, and some never subscribe again.
+                    upstreams.failWaits(Refusal.cutOff(leadership));
+                    closeOldConnections(nowNanos, each -> !subscribers.contains(each));
+                }
             } else if (nowNanos - leaderSeenNanos > LEADERLESS_TIMEOUT_NANOS) {
-                closeConnectionsOpenedBefore(nowNanos - LEADERLESS_TIMEOUT_NANOS);
+                upstreams.failWaits(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
+                closeOldConnections(nowNanos, each -> true);
             }
         } finally {
             scheduleTick();
@@ -133,12 +142,13 @@ final class OpenConnections {
         }
     }
 
-    private void closeConnectionsOpenedBefore(long cutoffNanos) {
-        upstreams.failWaits(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
+    private void closeOldConnections(long nowNanos, Predicate<RedisConnection> filter) {
+        long cutoffNanos = nowNanos - LEADERLESS_TIMEOUT_NANOS;
         List<RedisConnection> oldConnections =
                 openedAtNanos.entrySet().stream()
                         .takeWhile(each -> each.getValue() - cutoffNanos < 0)
                         .map(Map.Entry::getKey)
+                        .filter(filter)
                         .toList();
         for (RedisConnection connection : oldConnections) {
             remove(connection);

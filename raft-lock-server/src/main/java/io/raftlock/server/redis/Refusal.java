@@ -1,5 +1,7 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.server.log.Leadership;
+
 /** Signals that a command was refused and had no effect. The message is the error reply. */
 class Refusal extends RuntimeException {
     /**
@@ -26,6 +28,12 @@ class Refusal extends RuntimeException {
     /** Returns the refusal for a command that Redis would have accepted. */
     static Refusal byPolicy(String why) {
         return new Refusal(POLICY + why);
+    }
+
+    /** Returns the refusal of a node that is cut off from its leader. */
+    static Refusal cutOff(Leadership leadership) {
+        return new Refusal(
+                "TRYAGAIN this node %s: use another node".formatted(leadership.problem()));
     }
 
     /**

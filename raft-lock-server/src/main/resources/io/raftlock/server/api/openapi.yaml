@@ -291,8 +291,8 @@ paths:
   /health:
     get:
       operationId: checkHealth
-      summary: Report whether this node is the leader or knows the leader
-      description: For load balancers. Ignores credentials and the Host header. Without a leader the status is 503.
+      summary: Report whether this node is the leader or reaches the leader
+      description: For load balancers. Ignores credentials and the Host header. Without a leader, or after 3 s without an answer from it, the status is 503.
       security: []
       responses:
         "200":
@@ -746,3 +746,4 @@ components:
           pattern: "^[A-Z_]+$"
           description: "Machine-readable, such as NOT_AVAILABLE or SESSION_EXPIRED"
         message: {type: string, description: "Human-readable"}
+        canGrant: {type: boolean, description: "Only from /health, where it is false"}

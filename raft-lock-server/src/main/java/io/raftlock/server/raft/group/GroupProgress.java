@@ -12,6 +12,7 @@ import io.raftlock.server.raft.engine.EngineElections;
 import io.raftlock.server.raft.engine.EnginePositions;
 import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.GroupSettings;
+import io.raftlock.server.raft.progress.LeaderContact;
 import io.raftlock.server.raft.progress.ProgressWatch;
 import io.raftlock.server.raft.progress.Sample;
 import io.raftlock.server.raft.progress.WatchedNode;
@@ -26,17 +27,19 @@ import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Runs the group's stall detection ({@link ProgressWatch}) and snapshot postponement ({@link
- * SnapshotPostponement}) on a dedicated thread. Any thread may read the results without waiting for
- * the Raft engine or the state machine.
+ * Runs the group's stall detection ({@link ProgressWatch}), {@link LeaderContact} and snapshot
+ * postponement ({@link SnapshotPostponement}) on a dedicated thread. Any thread may read the
+ * results without waiting for the Raft engine or the state machine.
  */
 final class GroupProgress implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupProgress.class);
@@ -53,7 +56,9 @@ final class GroupProgress implements AutoCloseable {
     // Set before start() is called.
     private List<Executor> servingThreads = List.of();
     private long stateLimitBytes = Long.MAX_VALUE;
+    private @Nullable Function<String, OptionalLong> clientPortAnswers;
 
+    private volatile @Nullable LeaderContact contact;
     private volatile @Nullable ProgressWatch watch;
     private volatile LongSupplier term = () -> 0;
 
@@ -80,16 +85,30 @@ final class GroupProgress implements AutoCloseable {
         stateLimitBytes = limitBytes;
     }
 
+    /** See {@link RaftGroup#watchLeader}. */
+    void watchLeader(Function<String, OptionalLong> lastAnswerNanos) {
+        clientPortAnswers = lastAnswerNanos;
+    }
+
     void start(Node node, EnginePositions log, TransportSettings transport, Failures failures) {
         RunningNode runningNode = new RunningNode(node, log, transport);
         ProgressWatch currentWatch =
                 new ProgressWatch(settings.nodeId(), runningNode, transport, System.nanoTime());
         watch = currentWatch;
         term = log::term;
+        Function<String, OptionalLong> answers =
+                clientPortAnswers == null ? runningNode::lastRaftAnswerNanos : clientPortAnswers;
+        String port = clientPortAnswers == null ? "Raft port" : "client port";
+        LeaderContact currentContact =
+                new LeaderContact(settings.nodeId(), port, System.nanoTime());
+        contact = currentContact;
         Runnable check =
                 () -> {
                     try {
                         currentWatch.check(System.nanoTime());
+                        Leadership known = knownLeadership();
+                        currentContact.check(
+                                known, answers.apply(known.leaderId()), System.nanoTime());
                         leadership.setSuccessors(currentWatch.successors());
                         runningNode.postponeSnapshotsIfNeeded();
                     } catch (RuntimeException | Error failure) {
@@ -105,11 +124,17 @@ final class GroupProgress implements AutoCloseable {
         return term.getAsLong();
     }
 
+    /** Returns who leads, and whether this node is cut off from that leader. */
+    Leadership leadership() {
+        LeaderContact currentContact = contact;
+        return currentContact == null ? knownLeadership() : currentContact.mark(knownLeadership());
+    }
+
     /**
      * Returns who leads. Falls back on peers' reports if the engine is blocked, so that this node
      * can still direct clients to the leader.
      */
-    Leadership leadership() {
+    private Leadership knownLeadership() {
         Leadership localView = leadership.current();
         if (data.loss().isPresent()) {
             return new Leadership(Leadership.DATA_LOST, localView.term(), false, "");
@@ -135,12 +160,12 @@ final class GroupProgress implements AutoCloseable {
             return new Response.Progress(loss.get().message(), 0, List.of(), state.appliedIndex());
         }
         ProgressWatch currentWatch = watch;
-        boolean hasLeader = leadership().isServing(settings.nodeId());
+        Leadership view = leadership();
         String outageReason = currentWatch == null ? "" : currentWatch.obstacle();
         List<String> laggingVoters = currentWatch == null ? List.of() : currentWatch.behind();
         return new Response.Progress(
-                outageReason.isEmpty() && !hasLeader
-                        ? settings.nodeId() + " knows of no leader"
+                outageReason.isEmpty() && !view.isServing(settings.nodeId())
+                        ? settings.nodeId() + " " + view.problem()
                         : outageReason,
                 state.graceLeftMillis(),
                 laggingVoters,
@@ -166,6 +191,21 @@ final class GroupProgress implements AutoCloseable {
             elections = new EngineElections(node);
             replication = transport.replication();
             pings = transport.pings();
+        }
+
+        /**
+         * Returns when the leader was last heard on its Raft connections. An engine forgets a
+         * silent leader by itself, so only a leader that peers have reported must answer pings.
+         */
+        OptionalLong lastRaftAnswerNanos(String leaderId) {
+            ProgressWatch currentWatch = watch;
+            if (currentWatch == null || currentWatch.reportedLeader().isEmpty()) {
+                return OptionalLong.of(System.nanoTime());
+            }
+            return Optional.ofNullable(voters().get(leaderId))
+                    .flatMap(leader -> pings.lastReply(leader.getEndpoint()))
+                    .map(reply -> OptionalLong.of(reply.nanos()))
+                    .orElse(OptionalLong.empty());
         }
 
         /**

@@ -56,6 +56,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -186,6 +187,16 @@ public final class RaftGroup implements ReplicatedLog {
      */
     public void watchService(List<Executor> threads, long stateLimitBytes) {
         progress.watchService(threads, stateLimitBytes);
+    }
+
+    /**
+     * Makes this node's health depend on the leader's client port instead of its Raft port. Call it
+     * before {@link #start}.
+     *
+     * @param lastAnswerNanos tells when the leader with the given id last answered there
+     */
+    public void watchLeader(Function<String, OptionalLong> lastAnswerNanos) {
+        progress.watchLeader(lastAnswerNanos);
     }
 
     /**

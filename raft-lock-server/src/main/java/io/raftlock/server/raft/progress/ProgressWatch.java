@@ -42,7 +42,7 @@ public final class ProgressWatch {
      * The limit on how far the watch's clock advances per check. It keeps a process pause from
      * counting as a stall, since the work may finish right after the pause.
      */
-    private static final long MAX_STEP_MILLIS = 500;
+    static final long MAX_STEP_MILLIS = 500;
 
     private final String nodeId;
     private final WatchedNode node;
