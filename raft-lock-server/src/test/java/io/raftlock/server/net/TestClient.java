@@ -10,6 +10,7 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.server.wire.ConnectionLimit;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,6 +37,7 @@ final class TestClient {
         channel.pipeline()
                 .addLast(
                         new ClientHandler(
+                                new ConnectionLimit(1, ClientHandler.CONNECTION_LOG),
                                 opened ->
                                         served =
                                                 frontEnd.open(

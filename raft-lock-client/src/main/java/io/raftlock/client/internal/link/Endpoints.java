@@ -215,7 +215,7 @@ public final class Endpoints {
         } else if (!offer.mayServe() && leader != null && mayBeBehind(leader, address)) {
             setProblem(
                     address,
-                    ("leads to a follower that does not relay to the leader at %s: check that it runs 0.5.0 or later and reaches the leader")
+                    "leads to a follower that does not relay to the leader at %s: check that it runs 0.5.0 or later and reaches the leader"
                             .formatted(leader),
                     false);
         }
