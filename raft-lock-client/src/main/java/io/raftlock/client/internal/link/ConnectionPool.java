@@ -115,7 +115,7 @@ final class ConnectionPool {
                 dials.subList(0, dials.indexOf(dial)).stream()
                         .anyMatch(older -> older.address.equals(dial.address));
         return dial != Collections.min(dials, likeliestFirst)
-                && (isRepeat || isUnlikely(dial) ? dial.isLate() : dial.isSilent());
+                && ((isRepeat || isUnlikely(dial)) ? dial.isLate() : dial.isSilent());
     }
 
     private boolean isUnlikely(NodeConnection dial) {

@@ -39,7 +39,7 @@ public final class Endpoints {
         private final Address address;
         private volatile @Nullable String problem;
 
-        private double turn = currentTurn;
+        private double turn;
 
         /** Whether connections keep failing, or the member list suggests that they will. */
         private boolean isUnlikely;
@@ -146,7 +146,7 @@ public final class Endpoints {
             if (newNodes.size() == configuredCount + ProtocolLimits.MAX_ADDRESSES) {
                 newNodes.remove(configuredCount);
             }
-            newNodes.add(new Node(address));
+            newNodes.add(learnedNode(address));
             nodes = List.copyOf(newNodes);
         }
         find(address).orElseThrow().isMember = true;
@@ -167,7 +167,7 @@ public final class Endpoints {
                         .distinct()
                         .filter(member -> !isConfigured(member))
                         .limit(ProtocolLimits.MAX_ADDRESSES)
-                        .map(member -> find(member).orElseGet(() -> new Node(member)));
+                        .map(member -> find(member).orElseGet(() -> learnedNode(member)));
         nodes = Stream.concat(configured(), learned).toList();
         boolean areMembersPreferred = members.contains(reporterAddress);
         for (Node node : nodes) {
@@ -178,9 +178,15 @@ public final class Endpoints {
         }
     }
 
+    private Node learnedNode(Address address) {
+        Node node = new Node(address);
+        node.turn = currentTurn + random.nextDouble();
+        return node;
+    }
+
     private void postpone(Node node) {
         node.isUnlikely = true;
-        node.turn = currentTurn + 1 + MISSED_TURNS + random.nextDouble();
+        node.turn = Math.min(Math.max(node.turn, currentTurn), currentTurn + 1) + MISSED_TURNS;
     }
 
     /** Records that a node has completed a handshake at the address. */

@@ -26,11 +26,13 @@ class EndpointsTest {
     }
 
     private List<Address> next(int count) {
-        return Stream.generate(endpoints::next).limit(count).toList();
+        return Stream.generate(() -> endpoints.next(none -> false, any -> true).orElseThrow())
+                .limit(count)
+                .toList();
     }
 
     private void fail(Address... nodes) {
-        Arrays.stream(nodes).forEach(node -> endpoints.failed(node, "refused", 0));
+        Arrays.stream(nodes).forEach(node -> endpoints.failed(node, "refused"));
     }
 
     @Test
@@ -40,23 +42,24 @@ class EndpointsTest {
     }
 
     @Test
-    void theAlternativesToAnAliasAreTheMembers() {
-        Endpoints aliased = new Endpoints(List.of(E), new Random(1));
-        aliased.recordNodeId(E, "n1");
-        aliased.learnMembers(List.of(A, B, C), E);
+    void aMemberWithAConnectionIsPassedOver() {
+        endpoints.learnMembers(List.of(A, B, C), A);
 
-        assertThat(Stream.generate(() -> aliased.alternativeTo(E)).limit(3))
-                .containsExactlyInAnyOrder(A, B, C);
+        assertThat(endpoints.next(List.of(A, B)::contains, any -> true)).contains(C);
+        assertThat(endpoints.next(all -> true, any -> true)).isEmpty();
     }
 
     @Test
     void aLoadBalancerIsItsOwnAlternative() {
         Endpoints balanced = new Endpoints(List.of(E), new Random(1));
-        balanced.recordNodeId(E, "n1");
-        balanced.recordNodeId(E, "n2");
+        balanced.reached(E, "n1");
         balanced.learnMembers(List.of(A, B, C), E);
 
-        assertThat(balanced.alternativeTo(E)).isEqualTo(E);
+        assertThat(balanced.next(E::equals, any -> true)).contains(E);
+        assertThat(
+                        Stream.generate(() -> balanced.next(E::equals, any -> true).orElseThrow())
+                                .limit(9))
+                .contains(A, B, C);
     }
 
     @Test
@@ -71,15 +74,15 @@ class EndpointsTest {
     @Test
     void configuredNodesThatAreNoMembersAreTriedLessOften() {
         endpoints.learnMembers(List.of(C, D, E), D);
-        assertThat(next(21)).containsOnly(C, D, E);
-        assertThat(next(5)).containsExactlyInAnyOrder(A, B, C, D, E);
+        assertThat(next(11)).containsOnly(C, D, E);
+        assertThat(next(6)).contains(A, B, C, D, E);
     }
 
     @Test
     void membersWithAddressesUnlikeThoseThatTheClientUsesAreTriedLessOften() {
         endpoints.learnMembers(List.of(D, E), A);
-        assertThat(next(21)).containsOnly(A, B, C);
-        assertThat(next(5)).containsExactlyInAnyOrder(A, B, C, D, E);
+        assertThat(next(11)).containsOnly(A, B, C);
+        assertThat(next(6)).contains(A, B, C, D, E);
     }
 
     @Test
@@ -88,8 +91,8 @@ class EndpointsTest {
         assertThat(next(3)).contains(A);
         fail(A);
         assertThat(next(6)).doesNotContain(A);
-        assertThat(next(3)).contains(A);
-        endpoints.succeeded(A);
+        assertThat(next(5)).contains(A);
+        endpoints.reached(A, "n1");
         assertThat(next(3)).contains(A);
     }
 
