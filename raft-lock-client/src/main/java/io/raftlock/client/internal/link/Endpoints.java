@@ -35,7 +35,7 @@ public final class Endpoints {
     private double currentTurn;
     private int memberCount;
 
-    private final class Node {
+    private static final class Node {
         private final Address address;
         private volatile @Nullable String problem;
 
