@@ -91,11 +91,13 @@ public final class RelayNetwork implements AutoCloseable {
 
     private void connectMembers() {
         List<Endpoint> members = settings.peers().get();
-        for (Endpoint peer : List.copyOf(attempts.keySet())) {
-            if (!members.contains(peer)) {
-                Sockets.close(attempts.remove(peer).channel());
-            }
-        }
+        attempts.forEach(
+                (peer, attempt) -> {
+                    if (!members.contains(peer)) {
+                        Sockets.close(attempt.channel());
+                    }
+                });
+        attempts.keySet().retainAll(members);
         for (Endpoint peer : members) {
             Attempt last = attempts.get(peer);
             Optional<Long> offeredNanos = settings.pings().relayOffer(peer);
