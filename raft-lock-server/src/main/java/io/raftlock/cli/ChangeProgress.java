@@ -42,6 +42,9 @@ record ChangeProgress(ChangeGoal goal, StatusReport report, long leaderAppliedIn
                 report.answers().stream()
                         .filter(answer -> answer.name().equals(member.id()))
                         .findFirst();
+        if (node.filter(report::isReachedOnlyByLeader).isPresent()) {
+            return member.id() + " is catching up";
+        }
         if (node.isPresent() && node.get() instanceof NodeAnswer.Down down) {
             return "%s does not answer (%s), so check that it is running"
                     .formatted(member.id(), down.why());

@@ -81,7 +81,7 @@ final class CheckCommand implements Callable<Integer> {
         try (StatusProbe probe = new StatusProbe(connectionOptions.calls())) {
             StatusReport previousReport = probe.ask(endpoints);
             if (awaitsRestart) {
-                return awaitRestart(new RestartWatch(probe.calls(), findNode(previousReport)));
+                return awaitRestart(probe.calls(), previousReport);
             }
             while (true) {
                 Thread.sleep(POLL_INTERVAL.toMillis());
@@ -119,9 +119,14 @@ final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    private int awaitRestart(RestartWatch watch) throws InterruptedException {
+    private int awaitRestart(NodeCalls calls, StatusReport report) throws InterruptedException {
+        NodeAnswer node = findNode(report);
+        RestartWatch watch = new RestartWatch(calls, node);
         output.messageWriter().println("waiting for " + name + " to restart");
         output.messageWriter().flush();
+        if (report.isReachedOnlyByLeader(node)) {
+            output.warn(name + " does not answer: " + StatusReport.adviceForUnreached(node));
+        }
         long startNanos = System.nanoTime();
         while (!watch.hasRestarted()) {
             if (System.nanoTime() - startNanos >= wait.toNanos()) {

@@ -23,7 +23,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Sends requests to the leader, following redirects from other nodes. For use by one thread. */
+/**
+ * Sends requests to the leader: directly if possible, and otherwise through a node that relays
+ * them. For use by one thread.
+ */
 final class LeaderCalls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderCalls.class);
 
@@ -74,8 +77,9 @@ final class LeaderCalls implements AutoCloseable {
     }
 
     /**
-     * Returns the leader's response. The request is retried until a leader responds, so it must be
-     * safe to repeat.
+     * Returns the leader's response. The request is retried until a leader responds. The response
+     * is {@link Response.Unknown} if the request may have taken effect and is not {@link
+     * #isSafeToRepeat safe to repeat}.
      *
      * @throws CommandException if no leader responds within the search timeout, 15 s by default
      */
@@ -102,7 +106,7 @@ final class LeaderCalls implements AutoCloseable {
                                 usesShortTimeout ? FIRST_ATTEMPT_TIMEOUTS : DEFAULT_TIMEOUTS);
                 if (answer instanceof Response.NotLeader notLeader) {
                     search.recordNotLeader(node, notLeader.leaderAddress());
-                } else if (answer instanceof Response.Unknown unknown) {
+                } else if (answer instanceof Response.Unknown unknown && isSafeToRepeat(request)) {
                     search.recordNotServed(node, unknown.message());
                 } else if (isRefused(answer, ErrorCode.BUSY)) {
                     search.recordBusy(node, ((Response.Refused) answer).message());
@@ -123,6 +127,21 @@ final class LeaderCalls implements AutoCloseable {
     }
 
     /**
+     * Whether a second copy of the request can do no more than the first. Otherwise it could move
+     * the leadership again, or hit a hold or an entry that was created in between.
+     */
+    static boolean isSafeToRepeat(Request request) {
+        if (request instanceof Request.ForceReleaseOfSession ofSession) {
+            return isSafeToRepeat(ofSession.release());
+        }
+        if (request instanceof Request.ForceRelease release) {
+            return release.token() != 0;
+        }
+        return !(request instanceof Request.TransferLeadership
+                || request instanceof Request.ForceDelete);
+    }
+
+    /**
      * Sends a best-effort request, without retries, to the node that served the last request.
      * Returns empty if the expected response does not arrive, for example because the node runs a
      * version that does not support the request.
@@ -131,7 +150,7 @@ final class LeaderCalls implements AutoCloseable {
         return Optional.ofNullable(leader)
                 .map(
                         node ->
-                                calls.send(node, request, DEFAULT_TIMEOUTS)
+                                calls.sendToLeader(node, request, DEFAULT_TIMEOUTS)
                                         .handle((answer, failure) -> answer)
                                         .join())
                 .filter(expectedType::isInstance)
@@ -176,7 +195,7 @@ final class LeaderCalls implements AutoCloseable {
         if (calls.hasCredentials() && !hasCheckedCredentials) {
             // Ask the leader which user, if any, it has authenticated the caller as.
             Response credentialsResponse =
-                    calls.send(node, IgnoredCredentials.QUESTION, timeouts).join();
+                    calls.sendToLeader(node, IgnoredCredentials.QUESTION, timeouts).join();
             if (credentialsResponse instanceof Response.NotLeader
                     || isRefused(credentialsResponse, ErrorCode.DENIED)) {
                 return credentialsResponse;
@@ -184,7 +203,7 @@ final class LeaderCalls implements AutoCloseable {
             hasCheckedCredentials = credentialsResponse instanceof Response.Users;
             IgnoredCredentials.warning(calls.login(), credentialsResponse).ifPresent(LOG::warn);
         }
-        return calls.send(node, request, timeouts).join();
+        return calls.sendToLeader(node, request, timeouts).join();
     }
 
     /**
@@ -200,6 +219,12 @@ final class LeaderCalls implements AutoCloseable {
     static <T extends Response> T expect(Response answer, Class<T> expectedType) {
         if (expectedType.isInstance(answer)) {
             return expectedType.cast(answer);
+        }
+        if (answer instanceof Response.Unknown unknown) {
+            throw new CommandException(
+                    ExitCode.NO_LEADER,
+                    "the change may or may not have been made (%s): check before you repeat it"
+                            .formatted(unknown.message()));
         }
         throw new CommandException(
                 ExitCode.CANNOT_START,

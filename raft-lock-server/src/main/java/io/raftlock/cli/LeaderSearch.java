@@ -18,9 +18,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Chooses which node to try next in a search for the leader, and when. If the leader's advertised
- * address is unreachable, the configured addresses are tried in quick succession, because one of
- * them may be a load balancer that eventually picks the leader. For use by one thread.
+ * Chooses which node to try next in a search for the leader, and when. If a node redirects to an
+ * unreachable address, as one that is too old to relay does, the configured addresses are tried in
+ * quick succession, because one of them may be a load balancer that eventually picks the leader.
+ * For use by one thread.
  */
 final class LeaderSearch {
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -159,9 +160,9 @@ final class LeaderSearch {
             return "a node is too old for this command, so upgrade all nodes first: ";
         }
         if (unlistedLeader != null && retryAtNanos.containsKey(unlistedLeader)) {
-            return ("the leader at %s is unreachable, so make that address reachable, point a"
-                            + " port-forward at the leader instead, or turn off the load"
-                            + " balancer's session affinity: ")
+            return ("the leader at %s is unreachable and no node relays to it, so make that address"
+                            + " reachable, or check that all nodes run 0.5.0 or later, use the same"
+                            + " TLS mode and reach the leader: ")
                     .formatted(unlistedLeader);
         }
         if (failureKinds.containsValue(Kind.WRONG_CLUSTER)) {

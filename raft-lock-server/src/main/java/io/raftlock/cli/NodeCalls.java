@@ -40,6 +40,9 @@ final class NodeCalls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCalls.class);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
+    /** How long the leader's own address may take to answer before a relay is used instead. */
+    private static final Duration DIRECT_TIMEOUT = Duration.ofMillis(300);
+
     @SuppressWarnings("deprecation") // Its replacement is not in Netty 4.1.
     private final EventLoopGroup loops = new NioEventLoopGroup(1);
 
@@ -76,7 +79,12 @@ final class NodeCalls implements AutoCloseable {
         }
     }
 
-    private record Key(HostPort address, @Nullable Login login) {}
+    /**
+     * Names a connection.
+     *
+     * @param isForLeader whether the node may relay it, so that it no longer answers for itself
+     */
+    private record Key(HostPort address, @Nullable Login login, boolean isForLeader) {}
 
     /** Creates an instance that connects anonymously and without TLS. */
     NodeCalls() {
@@ -103,30 +111,109 @@ final class NodeCalls implements AutoCloseable {
         endpoints = addresses;
     }
 
-    /** Sends a request, provided that the node is a member of the chosen cluster. */
+    /** Sends a request to the node itself, provided that it is a member of the chosen cluster. */
     CompletableFuture<Response> send(HostPort node, Request request, Timeouts timeouts) {
-        return call(
-                new Key(node, login()),
+        return callMember(
+                new Key(node, login(), /* isForLeader= */ false),
+                timeouts.greeting(),
+                dialed -> ask(dialed, request, timeouts.response()));
+    }
+
+    /**
+     * Like {@link #send}, for a request that the leader must answer. A follower relays it, unless
+     * the leader answers at its own address: then the response is a redirect. If the request was
+     * sent and is not {@linkplain LeaderCalls#isSafeToRepeat safe to repeat}, a missing answer
+     * yields {@link Response.Unknown} instead of a failure.
+     */
+    CompletableFuture<Response> sendToLeader(HostPort node, Request request, Timeouts timeouts) {
+        return callMember(
+                leaderKey(node),
                 timeouts.greeting(),
                 dialed ->
-                        admit(node, dialed, timeouts.greeting())
+                        onLeader(
+                                dialed,
+                                address -> leadsDirectly(address, node),
+                                timeouts.greeting(),
+                                () ->
+                                        ask(dialed, request, timeouts.response())
+                                                .exceptionally(
+                                                        failure -> unknownOr(failure, request))));
+    }
+
+    private static Response unknownOr(Throwable failure, Request request) {
+        NoAnswerException noAnswer = NoAnswerException.of(failure);
+        if (noAnswer.kind() == Kind.TOO_OLD || LeaderCalls.isSafeToRepeat(request)) {
+            throw noAnswer;
+        }
+        return new Response.Unknown(noAnswer.reason());
+    }
+
+    private CompletableFuture<Response> onLeader(
+            Dialed dialed,
+            Function<String, CompletableFuture<Boolean>> leadsDirectly,
+            Duration timeout,
+            Supplier<CompletableFuture<Response>> exchange) {
+        return dialer.within(
+                        limit(timeout).plus(DIRECT_TIMEOUT),
+                        dialed.route().open(dialed.connection(), leadsDirectly))
+                .thenCompose(
+                        redirect ->
+                                redirect.map(CompletableFuture::completedFuture)
+                                        .orElseGet(exchange));
+    }
+
+    /**
+     * Returns whether the leader soon answers at the address that a follower has named. If so, the
+     * connection is kept for the request.
+     */
+    private CompletableFuture<Boolean> leadsDirectly(String leaderAddress, HostPort follower) {
+        if (leaderAddress.isEmpty() || HostPort.parse(leaderAddress).equals(follower)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        HostPort address = HostPort.parse(leaderAddress);
+        CompletableFuture<Dialed> dial = connection(leaderKey(address), PROBE_TIMEOUT);
+        CompletableFuture<Response.@Nullable Route> route =
+                dial.thenCompose(
+                        dialed ->
+                                admit(address, dialed, PROBE_TIMEOUT)
+                                        .thenApply(greeting -> dialed.connection().route()));
+        return dialer.within(DIRECT_TIMEOUT, route)
+                .handle(
+                        (reported, failure) -> {
+                            boolean leads = reported != null && reported.leads();
+                            if (!leads) {
+                                dial.thenAccept(dialed -> dialed.connection().close());
+                                dial.cancel(false);
+                            }
+                            return leads;
+                        });
+    }
+
+    private Key leaderKey(HostPort address) {
+        return new Key(address, login(), /* isForLeader= */ true);
+    }
+
+    private CompletableFuture<Response> callMember(
+            Key key, Duration timeout, Function<Dialed, CompletableFuture<Response>> exchange) {
+        return call(
+                key,
+                timeout,
+                dialed ->
+                        admit(key.address(), dialed, timeout)
                                 .thenCompose(
                                         greeting ->
-                                                askIfWelcome(
-                                                        dialed,
-                                                        greeting,
-                                                        request,
-                                                        timeouts.response()))
+                                                ifWelcome(greeting, () -> exchange.apply(dialed)))
                                 .whenComplete(
-                                        (answer, failure) -> {
-                                            // Behind a load balancer, only a new connection can
-                                            // reach another node.
-                                            if (answer instanceof Response.NotLeader
-                                                    || answer instanceof Response.Refused
-                                                    || answer instanceof Response.Unknown) {
-                                                dialed.connection().close();
-                                            }
-                                        }));
+                                        (answer, failure) -> closeUnlessServed(dialed, answer)));
+    }
+
+    /** Behind a load balancer, only a new connection can reach another node. */
+    private static void closeUnlessServed(Dialed dialed, @Nullable Response answer) {
+        if (answer instanceof Response.NotLeader
+                || answer instanceof Response.Refused
+                || answer instanceof Response.Unknown) {
+            dialed.connection().close();
+        }
     }
 
     /**
@@ -135,9 +222,47 @@ final class NodeCalls implements AutoCloseable {
      */
     CompletableFuture<Response> query(HostPort node, Request request, Duration timeout) {
         return call(
-                new Key(node, null),
+                new Key(node, null, /* isForLeader= */ false),
                 timeout,
                 dialed -> ask(requireNotForeign(dialed), request, timeout));
+    }
+
+    /**
+     * Asks a follower to relay the requests of {@link #queryThrough} to its leader, and returns
+     * whether it does.
+     */
+    boolean openRelay(HostPort follower, Duration timeout) {
+        return call(
+                        new Key(follower, null, /* isForLeader= */ true),
+                        timeout,
+                        dialed -> {
+                            requireNotForeign(dialed).connection().accept();
+                            return dialer.within(
+                                            limit(timeout), dialed.connection().greeting().copy())
+                                    .thenCompose(greeting -> relayQueries(dialed, timeout));
+                        })
+                .handle((answer, failure) -> answer instanceof Response.Done)
+                .join();
+    }
+
+    private CompletableFuture<Response> relayQueries(Dialed dialed, Duration timeout) {
+        return dialed.connection().route() == null
+                ? CompletableFuture.completedFuture(new Response.NotLeader(""))
+                : onLeader(
+                        dialed,
+                        address -> CompletableFuture.completedFuture(false),
+                        timeout,
+                        () -> CompletableFuture.completedFuture(new Response.Done()));
+    }
+
+    /** Like {@link #query}, over the relay that {@link #openRelay} has opened, while it lasts. */
+    CompletableFuture<Response> queryThrough(HostPort follower, Request request, Duration timeout) {
+        return onLoop(
+                () ->
+                        Objects.requireNonNull(
+                                        connections.get(
+                                                new Key(follower, null, /* isForLeader= */ true)))
+                                .thenCompose(dialed -> ask(dialed, request, timeout)));
     }
 
     /**
@@ -239,10 +364,10 @@ final class NodeCalls implements AutoCloseable {
                 });
     }
 
-    private CompletableFuture<Response> askIfWelcome(
-            Dialed dialed, Response greeting, Request request, Duration timeout) {
+    private static CompletableFuture<Response> ifWelcome(
+            Response greeting, Supplier<CompletableFuture<Response>> exchange) {
         if (greeting instanceof Response.Welcome) {
-            return ask(dialed, request, timeout);
+            return exchange.get();
         }
         return greeting instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED
                 ? CompletableFuture.completedFuture(greeting)
@@ -289,7 +414,7 @@ final class NodeCalls implements AutoCloseable {
                 HostPort address, boolean mayReuse, ClusterGate.ProbeListener listener) {
             CompletableFuture<Dialed> probe =
                     mayReuse
-                            ? connection(new Key(address, login()), PROBE_TIMEOUT)
+                            ? connection(leaderKey(address), PROBE_TIMEOUT)
                             : dialer.dial(address, null, limit(PROBE_TIMEOUT));
             probe.whenCompleteAsync(
                     (dialed, failure) -> {

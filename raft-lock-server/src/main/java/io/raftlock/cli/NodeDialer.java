@@ -51,7 +51,7 @@ final class NodeDialer implements ActiveTimeout.Timers {
      *
      * @param hostCount how many hosts have the name that was dialed
      */
-    record Dialed(Connection connection, IdentifiedNode node, int hostCount) {}
+    record Dialed(Connection connection, IdentifiedNode node, int hostCount, LeaderRoute route) {}
 
     /**
      * Creates a dialer.
@@ -100,9 +100,10 @@ final class NodeDialer implements ActiveTimeout.Timers {
 
     private void connect(Attempt attempt, List<InetAddress> hosts, @Nullable TlsClient tlsClient) {
         CompletableFuture<Dialed> result = attempt.result;
-        Connection connection = new Connection(loop, attempt.hello, push -> {});
+        LeaderRoute route = new LeaderRoute();
+        Connection connection = new Connection(loop, attempt.hello, route::pushed);
         connection.identifyFirst(
-                node -> result.complete(new Dialed(connection, node, hosts.size())));
+                node -> result.complete(new Dialed(connection, node, hosts.size(), route)));
         result.whenComplete(
                 (dialed, failure) -> {
                     if (failure != null) {

@@ -91,7 +91,11 @@ record Redundancy(StatusReport previousReport, StatusReport currentReport) {
             return Optional.of("is not a member");
         }
         if (node instanceof NodeAnswer.Down down) {
-            return Optional.of("does not answer (%s)".formatted(down.why()));
+            return Optional.of(
+                    "does not answer (%s)".formatted(down.why())
+                            + (currentReport.isReachedOnlyByLeader(node)
+                                    ? ": " + StatusReport.adviceForUnreached(node)
+                                    : ""));
         }
         Optional<MemberState> state = currentReport.membership().stateOf(node);
         if (state.isPresent() && state.get() != MemberState.VOTER) {

@@ -34,6 +34,13 @@ final class RestartWatch {
     RestartWatch(NodeCalls calls, NodeAnswer node) {
         this.calls = calls;
         address = node.endpoint().address();
+        if (node.endpoint().relay() != null) {
+            throw new CommandException(
+                    ExitCode.NOT_REDUNDANT,
+                    ("%s answers only through a follower, which ends with its leadership: add an"
+                                    + " address that leads to %s to --endpoints")
+                            .formatted(node.name(), node.name()));
+        }
         initialObservation = observe();
         if (initialObservation.isEmpty() && node instanceof NodeAnswer.Up) {
             throw new CommandException(

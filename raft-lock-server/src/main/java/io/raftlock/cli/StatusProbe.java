@@ -8,8 +8,10 @@ import io.raftlock.protocol.Response.Members;
 import io.raftlock.protocol.Response.Membership;
 import io.raftlock.protocol.Response.NodeInfo;
 import io.raftlock.protocol.Response.NodeStatus;
+import io.raftlock.server.config.HostPort;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +51,33 @@ final class StatusProbe implements AutoCloseable {
             report = report.with(askAll(unqueriedEndpoints));
             unqueriedEndpoints = report.unqueriedEndpoints();
         }
-        return report.withoutFormerMembers();
+        return withRelayedLeader(report.withoutFormerMembers());
+    }
+
+    /** Asks a leader that has not answered again, through one of its followers. */
+    private StatusReport withRelayedLeader(StatusReport report) {
+        if (report.leader().isPresent() || report.split().isPresent()) {
+            return report;
+        }
+        List<NodeAnswer> answers = new ArrayList<>(report.answers());
+        answers.replaceAll(
+                node -> node instanceof NodeAnswer.Down ? askThroughFollower(node, report) : node);
+        return new StatusReport(answers);
+    }
+
+    private NodeAnswer askThroughFollower(NodeAnswer silent, StatusReport report) {
+        return report.answers().stream()
+                .filter(
+                        node ->
+                                node instanceof NodeAnswer.Up up
+                                        && !silent.name().isEmpty()
+                                        && up.status().leaderId().equals(silent.name()))
+                .map(follower -> follower.endpoint().address())
+                .filter(follower -> calls.openRelay(follower, TIMEOUT))
+                .findFirst()
+                .map(follower -> ask(silent.endpoint().through(follower)).join())
+                .filter(node -> node instanceof NodeAnswer.Up && node.name().equals(silent.name()))
+                .orElse(silent);
     }
 
     /** Returns the warnings of nodes that are open to untrusted access, by node id. */
@@ -162,7 +190,10 @@ final class StatusProbe implements AutoCloseable {
     }
 
     private CompletableFuture<Response> send(Endpoint endpoint, Request request) {
-        return calls.query(endpoint.address(), request, TIMEOUT);
+        HostPort relay = endpoint.relay();
+        return relay == null
+                ? calls.query(endpoint.address(), request, TIMEOUT)
+                : calls.queryThrough(relay, request, TIMEOUT);
     }
 
     @Override

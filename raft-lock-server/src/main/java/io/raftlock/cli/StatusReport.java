@@ -52,8 +52,25 @@ record StatusReport(List<NodeAnswer> answers) {
                 .findFirst();
     }
 
+    /** Returns the endpoints to query next time. A relay may lead to another node by then. */
     List<Endpoint> endpoints() {
-        return answers.stream().map(NodeAnswer::endpoint).toList();
+        return answers.stream().map(node -> node.endpoint().through(null)).toList();
+    }
+
+    /** Whether the node does not answer this command, although the leader is in contact with it. */
+    boolean isReachedOnlyByLeader(NodeAnswer node) {
+        return node instanceof NodeAnswer.Down
+                && leader().flatMap(this::reporterOf).flatMap(NodeAnswer.Up::view).stream()
+                        .flatMap(view -> view.members().stream())
+                        .filter(MemberView::isReachable)
+                        .anyMatch(view -> view.member().addresses().id().equals(node.name()));
+    }
+
+    /** Explains what to do about a node that {@link #isReachedOnlyByLeader}. */
+    static String adviceForUnreached(NodeAnswer node) {
+        return ("the leader reaches %s, but a node relays only to the leader, so add an address"
+                        + " that leads to %s to --endpoints")
+                .formatted(node.name(), node.name());
     }
 
     /** Returns the status of each node that responded. */

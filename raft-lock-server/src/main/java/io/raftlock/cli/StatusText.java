@@ -59,6 +59,14 @@ final class StatusText {
                                 health.warnings()
                                         .forEach(warning -> lines.add("degraded: " + warning)));
         for (NodeAnswer answer : report.answers()) {
+            if (answer.endpoint().relay() != null) {
+                lines.add(
+                        "note: %s does not answer at its own address, and was asked through %s"
+                                .formatted(answer.name(), answer.endpoint().relay()));
+            }
+            if (report.isReachedOnlyByLeader(answer)) {
+                lines.add("note: " + StatusReport.adviceForUnreached(answer));
+            }
             if (answer instanceof NodeAnswer.Up up && up.hasLostData()) {
                 up.progress().ifPresent(progress -> lines.add(progress.obstacle()));
             }

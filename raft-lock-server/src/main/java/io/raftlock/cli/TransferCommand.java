@@ -22,6 +22,7 @@ import java.util.Optional;
         mixinStandardHelpOptions = true)
 final class TransferCommand extends LeaderCommand {
     private static final int MAX_POLLS = 100;
+    private static final int MAX_POLLS_FOR_SUCCESSOR = 50;
     private static final long POLL_MILLIS = 100;
 
     @Parameters(
@@ -48,29 +49,44 @@ final class TransferCommand extends LeaderCommand {
             print("unchanged", oldLeader, "nothing to do: " + oldLeader + " is already the leader");
             return ExitCode.OK;
         }
-        // The response arrives once the successor is the leader.
-        leader.ask(transfer, Response.Done.class);
-        // If the membership is not replicated, the successor's version may not support the requests
-        // that leaderFromMembership() sends, so use the old leader's status instead.
-        Optional<String> newLeaderFromMembership =
-                oldLeaderFromMembership.isPresent()
-                        ? leaderFromMembership(leader, secret)
-                        : Optional.empty();
-        String newLeader =
-                newLeaderFromMembership.isPresent()
-                        ? newLeaderFromMembership.get()
-                        : leaderFromStatus(leader);
+        // The response arrives once the successor is the leader. A relay ends before that, with the
+        // term, so the new leader is then the only evidence.
+        Response answer = leader.ask(transfer);
+        boolean isAnswerLost = answer instanceof Response.Unknown;
+        if (!isAnswerLost) {
+            LeaderCalls.expect(answer, Response.Done.class);
+        }
+        boolean hasMembership = oldLeaderFromMembership.isPresent();
+        String newLeader = currentLeader(leader, secret, hasMembership);
+        for (int poll = 0;
+                isAnswerLost && newLeader.equals(oldLeader) && poll < MAX_POLLS_FOR_SUCCESSOR;
+                poll++) {
+            Thread.sleep(POLL_MILLIS);
+            newLeader = currentLeader(leader, secret, hasMembership);
+        }
         if (successor.isEmpty() ? newLeader.equals(oldLeader) : !newLeader.equals(successor)) {
             print(
                     "unfinished",
                     newLeader,
-                    newLeader
-                            + " is the leader, because the successor did not keep the leadership:"
-                            + " see \"raft-lock status\"");
+                    "%s is the leader, because the successor did not %s: see \"raft-lock status\""
+                            .formatted(
+                                    newLeader,
+                                    isAnswerLost ? "take over in time" : "keep the leadership"));
             return ExitCode.NOT_FINISHED;
         }
         print("done", newLeader, newLeader + " is now the leader, instead of " + oldLeader);
         return ExitCode.OK;
+    }
+
+    /**
+     * Returns the leader's id after the transfer. If the membership is not replicated, the
+     * successor's version may not support the requests that {@link #leaderFromMembership} sends.
+     */
+    private static String currentLeader(LeaderCalls leader, String secret, boolean hasMembership)
+            throws InterruptedException {
+        Optional<String> id =
+                hasMembership ? leaderFromMembership(leader, secret) : Optional.empty();
+        return id.isPresent() ? id.get() : leaderFromStatus(leader);
     }
 
     /**

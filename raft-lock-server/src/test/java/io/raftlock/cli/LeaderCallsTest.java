@@ -9,14 +9,17 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
 import io.raftlock.harness.cluster.ScriptedNode;
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.config.HostPort;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** Requests for the leader through a load balancer, and with credentials. */
 class LeaderCallsTest {
@@ -103,7 +107,7 @@ class LeaderCallsTest {
     }
 
     @Test
-    void sessionAffinityIsNamedAsAPossibleCause() throws IOException {
+    void aNodeThatDoesNotRelayIsNamedAsTheCause() throws IOException {
         String unreachable = TestPorts.unusedAddress();
         HostPort balancer = HostPort.parse("balancer:7401");
         LeaderSearch search = new LeaderSearch(List.of(balancer), null);
@@ -114,7 +118,48 @@ class LeaderCallsTest {
                 System.nanoTime());
         assertThat(search.failureMessage())
                 .startsWith("the leader at " + unreachable + " is unreachable")
-                .contains("session affinity", "port-forward", "balancer:7401 is not the leader");
+                .contains("no node relays", "0.5.0", "balancer:7401 is not the leader");
+    }
+
+    static Stream<Request> requestsThatAreNotSafeToRepeat() {
+        LockName name = new LockName("a");
+        return Stream.of(
+                new Request.TransferLeadership("secret", ""),
+                new Request.ForceDelete("secret", List.of(name), ""),
+                new Request.ForceReleaseOfSession(
+                        new Request.ForceRelease("secret", name, 0, 0, ""), new SessionId(1)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("requestsThatAreNotSafeToRepeat")
+    void aRequestThatMayHaveTakenEffectIsNotSentAgain(Request request) {
+        for (Optional<Response> answer :
+                List.<Optional<Response>>of(
+                        Optional.of(new Response.Unknown("lost")), Optional.empty())) {
+            AtomicInteger copies = new AtomicInteger();
+            NodeCalls.Settings settings =
+                    new NodeCalls.Settings(null, null, false, false, "", Duration.ofMillis(500));
+            try (ScriptedNode node =
+                            new ScriptedNode(
+                                    received -> {
+                                        if (received instanceof Request.Hello) {
+                                            return Optional.of(new Response.Welcome(4, "n1"));
+                                        }
+                                        return received.equals(request)
+                                                        && copies.incrementAndGet() == 1
+                                                ? answer
+                                                : Optional.of(SERVED);
+                                    });
+                    LeaderCalls leader =
+                            new LeaderCalls(new NodeCalls(settings), addressOf(node))) {
+                assertThatThrownBy(() -> leader.ask(request, Response.Done.class))
+                        .isInstanceOfSatisfying(
+                                CommandException.class,
+                                failure -> assertThat(failure.exitCode()).isEqualTo(1))
+                        .hasMessageContaining("may or may not have been made");
+                assertThat(copies).hasValue(1);
+            }
+        }
     }
 
     @Test
