@@ -24,6 +24,7 @@ public final class Checks {
                     new LeakCheck(),
                     new QueueCheck(),
                     new LivenessCheck(),
+                    new KeptLocksCheck(),
                     new InternalCheck(),
                     new LostDiskCheck(),
                     new SteadyLeaderCheck(),

@@ -99,6 +99,17 @@ final class RecallArrivals {
         long from = Math.min(appliedNanos, answeredNanos) - ttlNanos;
         return unrest.subSet(from, answeredNanos + ttlNanos).isEmpty()
                 && evidence.history().faults().stream()
-                        .noneMatch(fault -> fault.touches(from, answeredNanos));
+                        .noneMatch(
+                                fault -> fault.touches(from - relayedNanos(fault), answeredNanos));
+    }
+
+    /**
+     * Returns how long after a fault a client may still move from a relay back to the leader. Its
+     * pauses between dials have grown with the fault.
+     */
+    private static long relayedNanos(FaultInterval fault) {
+        return fault.kind().equals("UNREACHABLE") && fault.ended() != null
+                ? fault.endedNanos() - fault.beganNanos()
+                : 0;
     }
 }

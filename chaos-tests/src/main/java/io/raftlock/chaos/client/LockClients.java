@@ -40,15 +40,16 @@ final class LockClients {
 
     /** Returns a client with a session of its own. */
     WatchedClient open() {
-        RaftLockClient client =
+        RaftLockClient.Builder builder =
                 security.clientBuilder()
                         .endpoints(settings.endpoints().toArray(String[]::new))
                         .sessionTtl(Duration.ofMillis(settings.workload().ttlMillis()))
-                        .requestTimeout(REQUEST_TIMEOUT)
                         .clientName(settings.client())
-                        .callbackExecutor(callbacks)
-                        .build();
-        WatchedClient watched = new WatchedClient(client, calls);
+                        .callbackExecutor(callbacks);
+        if (!settings.workload().kind().reachesOnlySomeNodes()) {
+            builder = builder.requestTimeout(REQUEST_TIMEOUT);
+        }
+        WatchedClient watched = new WatchedClient(builder.build(), calls);
         open.add(watched);
         return watched;
     }

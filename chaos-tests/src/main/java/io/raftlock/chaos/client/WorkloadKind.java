@@ -32,6 +32,10 @@ public enum WorkloadKind {
     MANY_KEYS,
     /** The same at a low rate and with the default TTL, to measure gaps between grants. */
     STEADY,
+    /** Holds locks with the default settings, and reaches only two nodes. */
+    TWO_NODES,
+    /** The same with one node, as through a tunnel. */
+    ONE_NODE,
     /** Reads what a session holds. */
     HOLDER_READS,
     /** Retries requests under their number. */
@@ -47,5 +51,10 @@ public enum WorkloadKind {
     /** Releases those locks by force, and sets quotas on them. */
     OPERATOR,
     /** Acquires and releases each lock once, at the end of a run. */
-    SWEEP
+    SWEEP;
+
+    /** Whether some nodes refuse the connections of its client throughout a run. */
+    public boolean reachesOnlySomeNodes() {
+        return this == TWO_NODES || this == ONE_NODE;
+    }
 }

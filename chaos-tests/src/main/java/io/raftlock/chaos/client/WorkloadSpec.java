@@ -74,6 +74,17 @@ public record WorkloadSpec(
                             0,
                             0,
                             STEADY_ACQUIRES_PER_SECOND);
+            case TWO_NODES, ONE_NODE ->
+                    new WorkloadSpec(
+                            kind,
+                            "reach",
+                            10_000,
+                            4,
+                            4,
+                            ttlMillis,
+                            0,
+                            0,
+                            STEADY_ACQUIRES_PER_SECOND);
             case HOLDER_READS -> usual(kind, "read", 3, 2, 1, ttlMillis, 0);
             case RETRIES -> usual(kind, "retry", 3, 2, 1, ttlMillis, 0);
             case IDLE -> usual(kind, "idle", 3, 2, 1, ttlMillis, 0);

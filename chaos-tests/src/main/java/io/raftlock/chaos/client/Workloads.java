@@ -33,7 +33,7 @@ final class Workloads {
                     new CachedTakes(actor, actor.number() < 2 ? shared() : clients.open(), store);
             case HAND_OFF -> new HandOffs(actor, shared(HandOffs.clientOf(actor)), store);
             case SESSIONS -> new SilentSessions(actor, clients, nodes);
-            case MANY_KEYS, STEADY -> new ManyKeys(actor, clients);
+            case MANY_KEYS, STEADY, TWO_NODES, ONE_NODE -> new ManyKeys(actor, clients);
             case HOLDER_READS -> new HolderReads(actor, nodes);
             case RETRIES -> new RetriedRequests(actor, nodes);
             case IDLE -> new IdleBursts(actor, shared());

@@ -81,6 +81,7 @@ public final class ClusterFaults implements Injector {
             case MUTE -> network.mute(targets);
             case ONE_WAY -> network.oneWay(targets, step.pick());
             case STRAND -> network.strand(targets, step.pick());
+            case UNREACHABLE -> network.cutFromClients(targets);
             case JAM -> network.jam(targets);
             case CLIENT_CUT -> network.cutClients(targets);
             case LOSS -> network.shape(targets, Shape.loss(step.amount(), 0));

@@ -69,6 +69,10 @@ final class NetworkFaults {
         return new Cut(Partitions.apart(targets.all(), everybody()));
     }
 
+    ActiveFault cutFromClients(Targets targets) {
+        return new Cut(Link.between(Set.copyOf(targets.nodes()), Set.copyOf(clients)));
+    }
+
     ActiveFault cutClients(Targets targets) {
         return new Cut(Link.between(Set.copyOf(targets.clients()), Set.copyOf(nodes)));
     }

@@ -70,6 +70,7 @@ public final class SupportedFaults {
                     MUTE,
                     ONE_WAY,
                     STRAND,
+                    UNREACHABLE,
                     JAM,
                     CLIENT_CUT,
                     SWIZZLE,

@@ -360,5 +360,8 @@ public sealed interface Event {
 
         /** Kind of the event that reports that the nodes demand TLS and credentials. */
         public static final String SECURED = "secured";
+
+        /** Kind of the events that list the only nodes that a client's host reaches. */
+        public static final String REACH = "reach";
     }
 }

@@ -26,7 +26,8 @@ final class Clients {
                     WorkloadKind.REDISSON,
                     WorkloadKind.HTTP_CALLERS,
                     WorkloadKind.MINIMUM_HOLDS,
-                    WorkloadKind.OPERATOR);
+                    WorkloadKind.OPERATOR,
+                    WorkloadKind.TWO_NODES);
 
     private static final int OTHERS = 3;
     private static final int LOAD_PERCENT_AT_ONE_CORE_PER_NODE = 30;
@@ -52,13 +53,18 @@ final class Clients {
         return draw(seed).stream()
                 .filter(name -> !usesGateway(name) && !name.equals(WorkloadKind.OPERATOR.name()))
                 .filter(name -> !name.equals(WorkloadKind.MINIMUM_HOLDS.name()))
+                .filter(name -> !needsRelay(name))
                 .toList();
     }
 
-    /** Draws the programs of a run that begins with nodes of 0.3.0, which refuse Redisson. */
+    /**
+     * Draws the programs of a run that begins with nodes of 0.3.0, which refuse Redisson and do not
+     * relay.
+     */
     static List<String> drawForUpgrade(long seed) {
         return draw(seed).stream()
                 .filter(name -> !name.equals(WorkloadKind.REDISSON.name()))
+                .filter(name -> !needsRelay(name))
                 .toList();
     }
 
@@ -70,6 +76,10 @@ final class Clients {
     /** Returns how many programs of a run use the Redis port. */
     static long countOfRedis(Schedule schedule) {
         return schedule.clients().stream().filter(Clients::isOfRedis).count();
+    }
+
+    static boolean needsRelay(String name) {
+        return WorkloadKind.valueOf(name).reachesOnlySomeNodes();
     }
 
     static boolean usesGateway(String name) {
@@ -87,7 +97,7 @@ final class Clients {
         return WorkloadSpec.of(
                 kind,
                 switch (kind) {
-                    case STEADY -> DEFAULT_TTL_MILLIS;
+                    case STEADY, TWO_NODES, ONE_NODE -> DEFAULT_TTL_MILLIS;
                     case SESSIONS, IDLE, REDIS_KEYS, REDISSON -> SHORT_TTL_MILLIS;
                     case FENCED_MUTEX,
                             FENCED_STORE,
@@ -114,8 +124,8 @@ final class Clients {
 
     /** Returns the longest session TTL of all clients. */
     static long longestTtlMillis(Schedule schedule) {
-        return schedule.clients().contains(WorkloadKind.STEADY.name())
-                ? DEFAULT_TTL_MILLIS
-                : LONG_TTL_MILLIS;
+        return schedule.clients().stream()
+                .mapToLong(name -> spec(name).ttlMillis())
+                .reduce(LONG_TTL_MILLIS, Math::max);
     }
 }

@@ -95,6 +95,7 @@ final class Driver {
         if (schedule.tls()) {
             addUsers();
         }
+        processes.limitReach(schedule);
         processes.clients().values().forEach(ClientProcess::start);
         until("each client has had a successful call", START_BOUND, this::allClientsAnswered);
         pass(durations.warmUp());

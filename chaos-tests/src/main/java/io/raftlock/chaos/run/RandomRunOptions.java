@@ -132,6 +132,10 @@ final class RandomRunOptions {
     Schedule draw(Capabilities machine, Layout layout, long from) {
         Set<FaultKind> kinds = TestBed.possible(layout, machine).kinds();
         kinds.remove(FaultKind.UPGRADE);
+        if (usesOtherBuild()) {
+            // Its nodes may not relay.
+            kinds.remove(FaultKind.UNREACHABLE);
+        }
         if (upgradeFrom != null) {
             // Without its last old member, the cluster raises its format, and that node cannot
             // rejoin.

@@ -17,6 +17,7 @@ import io.raftlock.chaos.host.ClockShim;
 import io.raftlock.chaos.host.FsShim;
 import io.raftlock.chaos.host.Shim;
 import io.raftlock.chaos.net.Host;
+import io.raftlock.chaos.net.Link;
 import io.raftlock.chaos.net.Network;
 import io.raftlock.chaos.node.ChaosNode;
 import io.raftlock.chaos.node.HistoryProbe;
@@ -40,8 +41,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -62,6 +65,7 @@ final class RunProcesses implements AutoCloseable {
     private final ClientProcess sweeper;
     private final StatusWatcher watcher;
     private final MemberOperator operator;
+    private final LinkPlan links;
 
     /**
      * @param program program of the nodes
@@ -78,6 +82,7 @@ final class RunProcesses implements AutoCloseable {
         this.folder = folder;
         this.testBed = testBed;
         this.events = events;
+        links = new LinkPlan(testBed.network());
         for (String host : hostNames(schedule)) {
             Files.createDirectories(folder.resolve(host));
         }
@@ -184,6 +189,40 @@ final class RunProcesses implements AutoCloseable {
                 UserSetup.start(hostOfUser(TestBed.WATCH), task, folder.resolve("users.err"));
         testBed.cleanup().process(program.pid());
         return program;
+    }
+
+    /**
+     * Lets the clients that reach only some nodes connect only to current followers, so that they
+     * begin with a relay. Refusals are better than cuts, whose lost packets count towards the proof
+     * of other network faults.
+     */
+    void limitReach(Schedule schedule) {
+        List<String> followers = new ArrayList<>(nodes.keySet());
+        standing().view().leader().ifPresent(followers::remove);
+        List<String> names = clientNames(schedule);
+        for (int i = 0; i < names.size(); i++) {
+            WorkloadKind kind = WorkloadKind.valueOf(schedule.clients().get(i));
+            if (kind.reachesOnlySomeNodes()) {
+                String client = names.get(i);
+                List<String> reached = followers.subList(0, kind == WorkloadKind.ONE_NODE ? 1 : 2);
+                Set<Link> closed =
+                        nodes.keySet().stream()
+                                .filter(node -> !reached.contains(node))
+                                .map(node -> new Link(client, node))
+                                .collect(Collectors.toSet());
+                if (testBed.canRefuse()) {
+                    links.refuse(client, closed);
+                } else {
+                    links.cut(client, closed);
+                }
+                events.accept(
+                        new Event.Noted(
+                                System.nanoTime(),
+                                Event.Noted.REACH,
+                                client,
+                                String.join(",", reached)));
+            }
+        }
     }
 
     /** Starts the program that reads the lock history of each node that runs. */
@@ -344,7 +383,7 @@ final class RunProcesses implements AutoCloseable {
 
     ClusterFaults faults() {
         return ClusterFaults.of(
-                new LinkPlan(testBed.network()),
+                links,
                 testBed.control(),
                 operator,
                 new NodeLogs(watcher, nodes),

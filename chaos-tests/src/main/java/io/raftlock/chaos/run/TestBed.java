@@ -36,6 +36,7 @@ public final class TestBed implements AutoCloseable {
     private final Network network;
     private final ProcessControl control;
     private final Optional<NativeTools> tools;
+    private final boolean canRefuse;
     private final Map<String, LoopDisk> disks = new HashMap<>();
 
     private TestBed(
@@ -44,6 +45,7 @@ public final class TestBed implements AutoCloseable {
         this.network = network;
         this.tools = tools;
         control = new ProcessControl(cleanup, machine);
+        canRefuse = network instanceof LoopbackNetwork || machine.has(Capability.PACKET_REJECTION);
     }
 
     /** Returns the best layout that the machine supports. */
@@ -141,6 +143,10 @@ public final class TestBed implements AutoCloseable {
 
     Network network() {
         return network;
+    }
+
+    boolean canRefuse() {
+        return canRefuse;
     }
 
     ProcessControl control() {

@@ -47,6 +47,8 @@ public enum FaultKind {
     ONE_WAY(FaultCategory.PARTITION, 5_000, LEADER, FOLLOWER),
     /** The leader and one client are isolated together from all others. */
     STRAND(FaultCategory.PARTITION, 5_000, LEADER),
+    /** No client reaches it, but the other nodes do. */
+    UNREACHABLE(FaultCategory.PARTITION, 5_000, LEADER, FOLLOWER),
     /** All its connections break once. */
     RESET(FaultCategory.PACKET, 5_000, LEADER, FOLLOWER, EVERYBODY),
     /** Its connections with one other node or client break once. */
@@ -168,6 +170,20 @@ public enum FaultKind {
                 || this == RESET_STORM
                 || this == CLOSE
                 || this == REFUSE;
+    }
+
+    /** Whether it is a crash, a pause or a cut that affects only its targets. */
+    public boolean isCrashPauseOrCut() {
+        return this == KILL
+                || this == STOP
+                || this == POWER_CUT
+                || this == PAUSE
+                || this == FREEZE
+                || this == ISOLATE
+                || this == DEAF
+                || this == MUTE
+                || this == JAM
+                || this == UNREACHABLE;
     }
 
     /** Whether its targets are restarted at its end. */

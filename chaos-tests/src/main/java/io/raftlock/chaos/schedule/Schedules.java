@@ -24,7 +24,12 @@ public final class Schedules {
     private static final int RESET_GAP_MILLIS = 700;
 
     /** High enough to select each client of a random run. */
-    private static final int MAX_PICK = 11;
+    private static final int MAX_PICK = 12;
+
+    /** The share of crashes, pauses and cuts that have a default TTL to themselves. */
+    private static final int ALONE_PERCENT = 25;
+
+    private static final int DEFAULT_TTL_MILLIS = 10_000;
 
     /** By then the cluster has been asked to replace or to remove a member. */
     private static final int NEW_MEMBER_MILLIS = 3_000;
@@ -84,8 +89,19 @@ public final class Schedules {
                         .ofMinSize(Math.min(LEAST_KINDS, all.size()))
                         .ofMaxSize(all.size());
         Arbitrary<Step> kinds = step(drawn(subsets, random));
+        boolean wasAlone = false;
         while (empty.with(steps).lengthMillis() < millis) {
             Step next = next(steps, drawn(kinds, random), random);
+            boolean isAlone =
+                    next.kind().isCrashPauseOrCut() && random.nextInt(100) < ALONE_PERCENT;
+            if ((isAlone || wasAlone) && !steps.isEmpty()) {
+                next =
+                        next.after(
+                                Math.max(
+                                        DEFAULT_TTL_MILLIS,
+                                        left(steps, any -> true) + RECOVERY_MILLIS));
+            }
+            wasAlone = isAlone;
             steps.addAll(all.contains(FaultKind.KILL) ? amongCrashes(next, random) : List.of(next));
             if (next.kind().changesMembers() && random.nextBoolean()) {
                 steps.addAll(newLeader(all, random));
@@ -176,6 +192,8 @@ public final class Schedules {
             case STALL_DISK -> Arbitraries.integers().between(1_000, 12_000);
             case CLIENT_CUT, JAM, SWIZZLE, LOSE_LARGE, BLOCK_LOG ->
                     Arbitraries.integers().between(3_000, 8_000);
+            // Some outlast the default TTL.
+            case UNREACHABLE -> Arbitraries.integers().between(3_000, 14_000);
             // The node must have time to start and to be refused.
             case WIPED_DISK, NEW_VOLUME, WRONG_DATA_DIR ->
                     Arbitraries.integers().between(4_000, 8_000);
@@ -246,6 +264,7 @@ public final class Schedules {
                     MUTE,
                     ONE_WAY,
                     STRAND,
+                    UNREACHABLE,
                     RESET,
                     RESET_LINK,
                     RESET_BURST,

@@ -250,7 +250,8 @@ class ClientProcessIT {
             case FAIR_QUEUE -> EnumSet.of(Action.LOCK, Action.TIMED_LOCK, Action.RELEASE);
             case SESSIONS, MINIMUM_HOLDS ->
                     EnumSet.of(Action.TRY_LOCK, Action.TIMED_LOCK, Action.RELEASE);
-            case MANY_KEYS, STEADY, SWEEP -> EnumSet.of(Action.TRY_LOCK, Action.RELEASE);
+            case MANY_KEYS, STEADY, TWO_NODES, ONE_NODE, SWEEP ->
+                    EnumSet.of(Action.TRY_LOCK, Action.RELEASE);
             case HOLDER_READS -> EnumSet.of(Action.TIMED_LOCK, Action.RELEASE);
             case RETRIES -> EnumSet.of(Action.TRY_LOCK, Action.RETRY, Action.RELEASE);
             case REDIS_KEYS, REDISSON, HTTP_CALLERS, OPERATOR ->

@@ -35,6 +35,14 @@ class NetworkFaultsTest {
     }
 
     @Test
+    void anUnreachableLeaderIsCutOffFromClientsAndNotFromNodes() {
+        begin(THREE, Step.of(0, FaultKind.UNREACHABLE, Role.LEADER, 1));
+        assertThat(network.cut)
+                .containsExactlyInAnyOrder(
+                        link("c1", "n2"), link("n2", "c1"), link("c2", "n2"), link("n2", "c2"));
+    }
+
+    @Test
     void theDeafHearsNothingAndIsHeard() {
         begin(THREE, Step.of(0, FaultKind.DEAF, Role.LEADER, 1));
         assertThat(network.cut).containsExactlyInAnyOrder(link("n1", "n2"), link("n3", "n2"));

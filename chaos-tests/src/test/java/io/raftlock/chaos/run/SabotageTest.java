@@ -69,7 +69,7 @@ class SabotageTest {
         assertThat(Clients.draw(1))
                 .startsWith("FENCED_MUTEX", "FENCED_MUTEX")
                 .contains("REDIS_KEYS", "REDISSON", "OPERATOR", "HTTP_CALLERS", "MINIMUM_HOLDS")
-                .hasSize(12);
+                .hasSize(13);
         List<String> drawn =
                 java.util.stream.LongStream.range(0, 50)
                         .boxed()
