@@ -1,9 +1,11 @@
 package io.raftlock.bench.compare;
 
 import io.raftlock.bench.load.Cell;
+import io.raftlock.bench.load.LoadFailure;
 import io.raftlock.bench.load.MarkdownTable;
 import io.raftlock.bench.peer.PeerSystem;
 import io.raftlock.bench.peer.RaftLockPeer;
+import io.raftlock.bench.server.Leaders;
 import io.raftlock.bench.server.Servers;
 import io.raftlock.bench.server.Site;
 import io.raftlock.harness.cluster.Distribution;
@@ -30,7 +32,8 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         customSynopsis = {
             "bench-against COMMIT [OPTIONS]",
-            "       bench-against --baseline-yaml LINE [OPTIONS]"
+            "       bench-against --baseline-yaml LINE [OPTIONS]",
+            "       bench-against --relayed [OPTIONS]"
         },
         description = {
             "Compares this build with that of a commit, each with its own nodes and"
@@ -40,6 +43,7 @@ import java.util.concurrent.Callable;
         })
 public final class BaselineCommand implements Callable<Integer> {
     private static final int CLIENTS = 4;
+    private static final String RELAY_PORT_PREFIX = "2760";
     private static final Duration WARM_UP = Duration.ofMillis(200);
 
     @Option(names = "--node-jar", hidden = true)
@@ -76,7 +80,16 @@ public final class BaselineCommand implements Callable<Integer> {
     @Option(names = "--tls", description = "use TLS between the nodes, and for the clients")
     private boolean tls;
 
+    @Option(
+            names = "--relayed",
+            description =
+                    "let the clients of this build reach only a follower. In place of COMMIT, it compares that with their direct rate")
+    private boolean relayed;
+
     @CommandLine.Mixin private Turns turns = new Turns(45);
+
+    /** Fails if the node that must relay has become the leader. */
+    private Runnable relayCheck = () -> {};
 
     /** Reads a load that is made by the client of each build, as fast as it can. */
     static final class CellConverter implements CommandLine.ITypeConverter<Cell> {
@@ -103,7 +116,7 @@ public final class BaselineCommand implements Callable<Integer> {
                         List.of(
                                 "load",
                                 "baseline, cycles/s",
-                                "this build, cycles/s",
+                                relayed ? "through a relay, cycles/s" : "this build, cycles/s",
                                 "ratio in pairs"));
         if (cold) {
             for (Cell cell : cells) {
@@ -119,6 +132,7 @@ public final class BaselineCommand implements Callable<Integer> {
                                     cell,
                                     build ->
                                             rate(
+                                                    build,
                                                     build == Build.BASELINE ? baseline : current,
                                                     cell)));
                 }
@@ -143,12 +157,16 @@ public final class BaselineCommand implements Callable<Integer> {
     private double measureCold(Build build, Cell cell, Path folder) throws IOException {
         Path own = Files.createTempDirectory(Files.createDirectories(folder), build + "-");
         try (SystemUnderLoad started = start(build, own)) {
-            return rate(started, cell);
+            return rate(build, started, cell);
         }
     }
 
-    private static double rate(SystemUnderLoad system, Cell cell) throws IOException {
-        return system.measure(PeerSystem.RAFT_LOCK, cell).cyclesPerSecond();
+    private double rate(Build build, SystemUnderLoad system, Cell cell) throws IOException {
+        double rate = system.measure(PeerSystem.RAFT_LOCK, cell).cyclesPerSecond();
+        if (build == Build.CURRENT) {
+            relayCheck.run();
+        }
+        return rate;
     }
 
     private SystemUnderLoad start(Build build, Path folder) throws IOException {
@@ -165,10 +183,17 @@ public final class BaselineCommand implements Callable<Integer> {
                     "tls: {certificate: ../tls/node.pem, key: ../tls/node.key, authority: ../tls/ca.pem}");
             clientOptions.add("-D" + RaftLockPeer.CA_PROPERTY + "=" + files.resolve("ca.pem"));
         }
+        boolean isRelayed = relayed && !isBaseline;
+        if (isRelayed) {
+            // Nothing listens at the members' own addresses, so clients cannot move to the leader.
+            yaml.add("client-address: @host@:" + RELAY_PORT_PREFIX + "@id@");
+        }
         PeerSystem system = PeerSystem.RAFT_LOCK;
+        Servers servers = Servers.startBuild(nodes, yaml, folder, site);
         return SystemUnderLoad.start(
                 system,
-                Servers.startBuild(nodes, yaml, folder, site),
+                servers,
+                isRelayed ? List.of(chooseRelay(servers, site)) : servers.endpoints(),
                 isBaseline ? clientJars : List.of(),
                 clientOptions,
                 new Comparison.Settings(
@@ -180,6 +205,18 @@ public final class BaselineCommand implements Callable<Integer> {
                         cold ? Duration.ZERO : WARM_UP,
                         turns.measure(),
                         CLIENTS));
+    }
+
+    /** Returns the address of a follower. */
+    private String chooseRelay(Servers servers, Site site) {
+        int relay = Leaders.await(PeerSystem.RAFT_LOCK, servers) == 0 ? 1 : 0;
+        relayCheck =
+                () -> {
+                    if (Leaders.await(PeerSystem.RAFT_LOCK, servers) == relay) {
+                        throw new LoadFailure("the node that should relay has become the leader");
+                    }
+                };
+        return site.address(relay + 1) + ":" + RELAY_PORT_PREFIX + (relay + 1);
     }
 
     /** Returns the directory with a new CA and one certificate for all nodes. */

@@ -43,18 +43,21 @@ final class SystemUnderLoad implements AutoCloseable {
      */
     static SystemUnderLoad start(PeerSystem system, Path folder, Comparison.Settings settings)
             throws IOException {
-        return start(system, Servers.start(system, folder), List.of(), List.of(), settings);
+        Servers servers = Servers.start(system, folder);
+        return start(system, servers, servers.endpoints(), List.of(), List.of(), settings);
     }
 
     /**
      * Heats servers that were started, and closes them in the end.
      *
+     * @param endpoints that the clients are given
      * @param clientJars of another build than this one, or none
      * @param jvmOptions further options for the client's JVM
      */
     static SystemUnderLoad start(
             PeerSystem system,
             Servers servers,
+            List<String> endpoints,
             List<Path> clientJars,
             List<String> jvmOptions,
             Comparison.Settings settings)
@@ -68,7 +71,7 @@ final class SystemUnderLoad implements AutoCloseable {
                                     .flatMap(List::stream)
                                     .toList(),
                             Worker.class,
-                            arguments(system, servers, settings),
+                            arguments(system, endpoints, settings),
                             clientJars);
             started = new SystemUnderLoad(settings, servers, worker);
             worker.awaitReady(
@@ -123,7 +126,7 @@ final class SystemUnderLoad implements AutoCloseable {
     }
 
     private static List<String> arguments(
-            PeerSystem system, Servers servers, Comparison.Settings settings) {
+            PeerSystem system, List<String> endpoints, Comparison.Settings settings) {
         String systems =
                 Stream.concat(Stream.of(system), settings.sharingServersOf(system).stream())
                         .distinct()
@@ -131,7 +134,7 @@ final class SystemUnderLoad implements AutoCloseable {
                         .collect(Collectors.joining(","));
         return List.of(
                 "--systems=" + systems,
-                "--endpoints=" + String.join(",", servers.endpoints()),
+                "--endpoints=" + String.join(",", endpoints),
                 "--clients=" + settings.clients(),
                 "--heat=" + settings.heat(),
                 "--warm-up=" + settings.warmUp(),
