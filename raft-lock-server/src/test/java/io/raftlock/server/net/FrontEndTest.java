@@ -61,12 +61,12 @@ class FrontEndTest {
 
     @Test
     void aClientOfAnotherVersionIsToldWhichOneIsSpoken() {
-        Response answer = new TestClient(frontEnd).ask(new Request.Hello(6, 7));
+        Response answer = new TestClient(frontEnd).ask(new Request.Hello(7, 8));
         assertThat(answer)
                 .isEqualTo(
                         new Response.Refused(
                                 ErrorCode.UNSUPPORTED_VERSION,
-                                "this node speaks protocol versions 1 to 5, the client 6 to 7"));
+                                "this node speaks protocol versions 1 to 6, the client 7 to 8"));
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(0, 0)))
                 .isInstanceOf(Response.Refused.class);
     }
@@ -76,7 +76,7 @@ class FrontEndTest {
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(1, 1)))
                 .isEqualTo(new Response.Welcome(1, "n1"));
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(1, 9)))
-                .isEqualTo(new Response.Welcome(5, "n1"));
+                .isEqualTo(new Response.Welcome(6, "n1"));
     }
 
     @Test

@@ -18,7 +18,9 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
+import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.Message;
@@ -94,7 +96,9 @@ class FrameTest {
                 ReadIndexRequest.newBuilder().setGroupId("g").setServerId("a:1").build(),
                 ReadIndexResponse.newBuilder().setIndex(40).setSuccess(true).build(),
                 Empty.getDefaultInstance(),
-                Int32Value.of(2));
+                Int32Value.of(2),
+                BytesValue.of(ByteString.copyFromUtf8("a:1")),
+                Any.newBuilder().setValue(ByteString.copyFromUtf8("batch")).build());
     }
 
     @ParameterizedTest
@@ -127,7 +131,7 @@ class FrameTest {
     void theCodesOfTypesDoNotChange() {
         assertThat(RaftMessage.values())
                 .extracting(RaftMessage::code)
-                .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16);
+                .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18);
     }
 
     @Test
