@@ -4,9 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.raftlock.protocol.ProtocolException;
-import io.raftlock.protocol.ProtocolLimits;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -32,6 +33,8 @@ import java.util.function.Consumer;
  * OPEN and DATA are followed by that many bytes.
  */
 public final class RelayLink implements RelayWire.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayLink.class);
+
     private static final int OPEN = 1;
     private static final int DATA = 2;
     private static final int CREDIT = 3;
@@ -83,10 +86,7 @@ public final class RelayLink implements RelayWire.Listener {
 
     /** Receives the frames of one stream. */
     public interface Receiver {
-        /**
-         * Handles a frame, which is valid only during the call. A {@link ProtocolException} closes
-         * the stream.
-         */
+        /** Handles a frame, which is valid only during the call. An exception closes the stream. */
         void received(ByteBuf frame);
 
         /** Called when no more frames are available for now. */
@@ -129,6 +129,8 @@ public final class RelayLink implements RelayWire.Listener {
     /** Tells the other end in which term this node leads, or 0 if it does not. */
     public synchronized void announce(long term) {
         leadingTerm = term;
+        // The other end drops the answers of a term once it hears of its end.
+        flush();
         writeHeader(LEADS, term, 0);
         flush();
     }
@@ -141,9 +143,17 @@ public final class RelayLink implements RelayWire.Listener {
         Stream stream = new Stream(++lastStreamId, CHUNK_BYTES, WINDOW_BYTES);
         stream.receiver = receiver;
         streams.put(stream.id, stream);
-        writeHeader(OPEN, stream.id, header.length);
-        batch.writeBytes(header);
+        stream.unsentHeader = header;
+        unsentBytes += header.length;
+        stream.lineUp();
+        limitUnsent();
         return stream;
+    }
+
+    private void limitUnsent() {
+        while (unsentBytes > MAX_UNSENT_BYTES) {
+            Collections.max(streams.values(), Comparator.comparingInt(Stream::backlog)).abort();
+        }
     }
 
     /** Sends what the windows and the wire allow. The rest follows when they allow more. */
@@ -245,6 +255,7 @@ public final class RelayLink implements RelayWire.Listener {
     /** The frames of one client, in both directions. */
     public final class Stream {
         private final long id;
+        private byte @Nullable [] unsentHeader;
         private @Nullable ByteBuf unsent;
         private int sendWindow;
         private int receiveWindow;
@@ -253,7 +264,7 @@ public final class RelayLink implements RelayWire.Listener {
 
         // Owned by the wire's thread, once the stream is open.
         private @Nullable Receiver receiver;
-        private @Nullable ByteBuf partialFrame;
+        private final FrameJoiner joiner = new FrameJoiner();
         private int uncreditedBytes;
 
         private Stream(long id, int sendWindow, int receiveWindow) {
@@ -283,13 +294,7 @@ public final class RelayLink implements RelayWire.Listener {
                 unsent = queue;
                 unsentBytes += queue.writerIndex() - start;
                 lineUp();
-                if (unsentBytes > MAX_UNSENT_BYTES) {
-                    Stream largest =
-                            Collections.max(
-                                    streams.values(), Comparator.comparingInt(Stream::backlog));
-                    largest.dropUnsent();
-                    largest.close();
-                }
+                limitUnsent();
             }
         }
 
@@ -317,17 +322,32 @@ public final class RelayLink implements RelayWire.Listener {
                     0);
         }
 
+        /** Like {@link #close}, but drops the frames that are queued. */
+        public void abort() {
+            synchronized (RelayLink.this) {
+                if (unsentHeader != null) {
+                    // The other end need never hear of it.
+                    streams.remove(id);
+                }
+                dropUnsent();
+                close();
+            }
+        }
+
         private int backlog() {
-            return unsent == null ? 0 : unsent.readableBytes();
+            return (unsentHeader == null ? 0 : unsentHeader.length)
+                    + (unsent == null ? 0 : unsent.readableBytes());
         }
 
         private void dropUnsent() {
             unsentBytes -= backlog();
+            unsentHeader = null;
             unsent = null;
         }
 
         private void lineUp() {
-            if (!isInLine && (unsent == null ? isClosing : sendWindow > 0)) {
+            if (!isInLine
+                    && (unsentHeader != null || (unsent == null ? isClosing : sendWindow > 0))) {
                 isInLine = true;
                 turns.add(this);
             }
@@ -335,9 +355,16 @@ public final class RelayLink implements RelayWire.Listener {
 
         private void takeTurn() {
             isInLine = false;
+            byte[] header = unsentHeader;
+            if (header != null) {
+                writeHeader(OPEN, id, header.length);
+                batch.writeBytes(header);
+                unsentBytes -= header.length;
+                unsentHeader = null;
+            }
             ByteBuf queue = unsent;
             if (queue == null) {
-                if (streams.remove(id, this)) {
+                if (isClosing && streams.remove(id, this)) {
                     writeHeader(CLOSE, id, 0);
                 }
                 return;
@@ -367,37 +394,23 @@ public final class RelayLink implements RelayWire.Listener {
                 }
             }
             Receiver current = receiver;
-            if (current == null) {
+            if (current == null || isClosing) {
                 return;
             }
             receivers.add(current);
-            ByteBuf bytes = partialFrame == null ? chunk : partialFrame.writeBytes(chunk);
             try {
-                while (!isClosing && hasWholeFrame(bytes)) {
-                    current.received(bytes.readSlice(bytes.readInt()));
-                }
-            } catch (ProtocolException malformed) {
+                joiner.add(
+                        chunk,
+                        frame -> {
+                            if (!isClosing) {
+                                current.received(frame);
+                            }
+                        });
+            } catch (RuntimeException failure) {
+                // One client's frame must not cost the others their link.
+                LOG.warn("closed a relayed connection: {}", failure.toString());
                 close();
             }
-            if (isClosing || !bytes.isReadable()) {
-                partialFrame = null;
-            } else {
-                partialFrame =
-                        partialFrame == null
-                                ? Unpooled.buffer().writeBytes(bytes)
-                                : bytes.discardSomeReadBytes();
-            }
-        }
-
-        private static boolean hasWholeFrame(ByteBuf bytes) {
-            if (bytes.readableBytes() < Integer.BYTES) {
-                return false;
-            }
-            int length = bytes.getInt(bytes.readerIndex());
-            if (length < 0 || length > ProtocolLimits.MAX_FRAME_BYTES) {
-                throw new ProtocolException("invalid frame length " + length);
-            }
-            return bytes.readableBytes() >= Integer.BYTES + length;
         }
 
         private void closedByPeer() {
