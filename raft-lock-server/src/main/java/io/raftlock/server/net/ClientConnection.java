@@ -69,8 +69,6 @@ public final class ClientConnection {
      */
     private volatile boolean followsRoutes;
 
-    private volatile boolean isStandingBy;
-
     /** Whether this is the leader's end of another node's stream. */
     private volatile boolean isRelayed;
 
@@ -149,10 +147,6 @@ public final class ClientConnection {
 
     boolean followsRoutes() {
         return followsRoutes;
-    }
-
-    boolean isStandingBy() {
-        return isStandingBy;
     }
 
     boolean isRelayed() {
@@ -256,15 +250,17 @@ public final class ClientConnection {
     void use(Request.Relay request) {
         move = request.move();
         followsRoutes = true;
-        isStandingBy = false;
         channel.setSpare(false);
     }
 
     /** Notes that the client keeps this connection only as a spare, which renews no session. */
     void standBy() {
         followsRoutes = true;
-        isStandingBy = true;
         channel.setSpare(true);
+        RelayedCalls current = relay;
+        if (current != null) {
+            current.finish();
+        }
         Attachment last = attachment;
         detach();
         if (last != null) {
@@ -299,7 +295,7 @@ public final class ClientConnection {
     public void received(RequestFrame frame) {
         wasActiveSinceIdleCheck = true;
         Attachment current = attachment;
-        if (current != null) {
+        if (current != null && !(frame.request() instanceof Request.StandBy)) {
             current.presence().messageReceived(this, clock.leaderNanos());
         }
         int inFlight = ++requestsReceived - channel.answersWritten();
@@ -412,7 +408,7 @@ public final class ClientConnection {
 
     /**
      * Closes a silent connection unless it has a session, because a session may stay silent for its
-     * whole TTL.
+     * whole TTL. The leader decides that for a relayed client, by closing its stream.
      */
     private void closeIfIdle() {
         Attachment current = attachment;
@@ -420,7 +416,8 @@ public final class ClientConnection {
                 current != null
                         && current.presence().connection() == this
                         && router.isOpen(current.session(), current.presence());
-        if (!wasActiveSinceIdleCheck && !hasSession) {
+        RelayedCalls calls = relay;
+        if (!wasActiveSinceIdleCheck && !hasSession && (calls == null || !calls.isOpen())) {
             close();
         } else {
             scheduleIdleCheck();

@@ -29,6 +29,7 @@ final class RelayedCalls implements RelayLink.Receiver {
     private final Map<Long, Integer> unanswered = new LinkedHashMap<>();
 
     private RelayLink.@Nullable Stream stream;
+    private boolean isFinishing;
 
     RelayedCalls(ClientConnection client, RelayLink link) {
         this.client = client;
@@ -43,12 +44,27 @@ final class RelayedCalls implements RelayLink.Receiver {
 
     /** Queues the request for the next flush, or returns false if the stream has ended. */
     synchronized boolean forward(RequestFrame frame) {
-        if (stream == null) {
+        if (stream == null || isFinishing) {
             return false;
         }
         stream.write(out -> FramePipeline.writeFrame(frame, out));
         unanswered.merge(frame.callId(), 1, Integer::sum);
         return true;
+    }
+
+    synchronized boolean isOpen() {
+        return stream != null;
+    }
+
+    /**
+     * Ends the stream once its requests are answered, so that it no longer counts on the leader. A
+     * late answer to a keep-alive still extends the client's lease.
+     */
+    synchronized void finish() {
+        isFinishing = true;
+        if (unanswered.isEmpty()) {
+            end(/* announces= */ false);
+        }
     }
 
     void flush() {
@@ -62,6 +78,9 @@ final class RelayedCalls implements RelayLink.Receiver {
             unanswered.computeIfPresent(
                     frame.callId(), (id, count) -> count == 1 ? null : count - 1);
             client.addCounted(frame);
+            if (isFinishing) {
+                finish();
+            }
         }
     }
 
@@ -71,8 +90,8 @@ final class RelayedCalls implements RelayLink.Receiver {
     }
 
     @Override
-    public void closed() {
-        end(!client.isStandingBy());
+    public synchronized void closed() {
+        end(/* announces= */ !isFinishing);
     }
 
     /**
@@ -85,7 +104,12 @@ final class RelayedCalls implements RelayLink.Receiver {
         if (stream == null) {
             return;
         }
-        stream.close();
+        if (client.isClosed()) {
+            // As on a direct connection, its last requests still count.
+            stream.close();
+        } else {
+            stream.abort();
+        }
         stream = null;
         List<ResponseFrame> frames = new ArrayList<>();
         if (announces) {

@@ -138,6 +138,7 @@ final class SessionCalls {
         if (sessions.hasLeft(session, connection)) {
             // This request was delayed, and nobody awaits its answer.
             connection.send(callId, answers.notLeader());
+            closeIfRelayed(connection);
             return;
         }
         log.read(state -> state.clientName(session))
@@ -155,13 +156,17 @@ final class SessionCalls {
     /**
      * Attaches the connection to the session. Returns false if this node has stepped down in the
      * meantime. Stepping down clears the connected sessions, so traffic on this connection would
-     * not renew the session.
+     * not renew the session. Also returns false if the client has left the connection.
      */
     private boolean attach(ClientConnection connection, SessionId session) {
         ClientConnection previous = sessions.connectionOf(session);
         SessionPresence presence = sessions.attach(session, connection);
-        if (previous != null && previous.isRelayed() && presence.hasLeft(previous)) {
-            previous.close();
+        if (presence.hasLeft(connection)) {
+            closeIfRelayed(connection);
+            return false;
+        }
+        if (previous != null && presence.hasLeft(previous)) {
+            closeIfRelayed(previous);
         }
         connection.attachTo(session, presence);
         if (sessions.isOpen(session, presence)) {
@@ -169,6 +174,13 @@ final class SessionCalls {
         }
         connection.detach();
         return false;
+    }
+
+    /** Closes a stream that its client has left. A direct connection may become its spare. */
+    private static void closeIfRelayed(ClientConnection left) {
+        if (left.isRelayed()) {
+            left.close();
+        }
     }
 
     void closeSession(ClientConnection connection, long callId, Request.CloseSession request) {

@@ -18,6 +18,11 @@ import java.io.UncheckedIOException;
  * @param isEncrypted whether the client uses TLS
  */
 record StreamHeader(long term, long move, int version, boolean isEncrypted, Caller caller) {
+    /**
+     * Longer than the name of any user, so a name that is cut still identifies nobody. Anybody can
+     * claim a name as long as a frame, and have it sent again with each small request to relay.
+     */
+    private static final int MAX_LOGIN_CHARS = 256;
 
     byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -28,7 +33,8 @@ record StreamHeader(long term, long move, int version, boolean isEncrypted, Call
             out.writeBoolean(isEncrypted);
             out.writeUTF(caller.address());
             out.writeUTF(caller.certificateName());
-            out.writeUTF(caller.loginName());
+            String login = caller.loginName();
+            out.writeUTF(login.substring(0, Math.min(login.length(), MAX_LOGIN_CHARS)));
             out.writeUTF(caller.secretHash());
         } catch (IOException tooLong) {
             throw new UncheckedIOException(tooLong);

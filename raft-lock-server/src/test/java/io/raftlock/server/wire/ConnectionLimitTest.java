@@ -50,6 +50,23 @@ class ConnectionLimitTest {
     }
 
     @Test
+    void aFullPortEvictsItsNewestSpareBeforeItRefusesAnyone() {
+        List<Channel> users = fill("a", "a", "a", "a");
+        users.forEach(limit::trust);
+        users.forEach(user -> limit.setSpare(user, true));
+        limit.setSpare(users.get(3), false);
+        users.get(2).close();
+        limit.trust(connect("b"));
+
+        limit.trust(connect("b"));
+        assertThat(users).map(Channel::isOpen).containsExactly(true, false, false, true);
+        limit.trust(connect("b"));
+        assertThat(connect("b").isOpen()).isFalse();
+        assertThat(users).map(Channel::isOpen).containsExactly(false, false, false, true);
+        assertThat(limit.count()).isEqualTo(MOST);
+    }
+
+    @Test
     void aFloodNeitherLocksOutNorEvictsTheSlowCallerOfAnotherHost() {
         fill("flood", "flood", "flood", "flood");
         Channel slow = connect("b");
