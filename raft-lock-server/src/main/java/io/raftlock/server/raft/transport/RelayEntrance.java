@@ -85,6 +85,6 @@ final class RelayEntrance extends ChannelInboundHandlerAdapter {
 
     private void refuse(Channel channel, long callId, String reason) {
         Frame refusal = Frame.of(callId, InboundConnection.error(RaftError.EACCES, reason));
-        writer.send(refusal.encode(channel.alloc()), channel::close);
+        writer.send(refusal.encode(channel.alloc()), () -> {});
     }
 }
