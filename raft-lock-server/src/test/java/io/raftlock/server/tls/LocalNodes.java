@@ -50,12 +50,16 @@ public final class LocalNodes implements AutoCloseable {
      */
     LocalNodes(int size, Consumer<TrialFiles> issuer, String tls, String... settings)
             throws Exception {
+        this(issuer, tls, builder -> builder.nodes(size).settings(settings));
+    }
+
+    LocalNodes(Consumer<TrialFiles> issuer, String tls, Consumer<LocalCluster.Builder> layout)
+            throws Exception {
         issuer.accept(files);
+        LocalCluster.Builder builder = LocalCluster.in(folder);
+        layout.accept(builder);
         cluster =
-                LocalCluster.in(folder)
-                        .nodes(size)
-                        .settings(settings)
-                        .settings(
+                builder.settings(
                                 "tls: {certificate: node.pem, key: node.key, authority: ca.pem, %s}"
                                         .formatted(tls))
                         .start();
@@ -77,6 +81,10 @@ public final class LocalNodes implements AutoCloseable {
 
     int leader() {
         return cluster.leader();
+    }
+
+    boolean leads(int node) {
+        return cluster.health(node).contains(" leads ");
     }
 
     /** Returns who leads in which term. */
