@@ -92,7 +92,10 @@ class MovesTest {
     void standByRenewsNoSessionAndGivesUpItsPushes(boolean isRelayed) {
         Line line = isRelayed ? nodes.relayed(1) : nodes.direct(1);
         SessionId session = open(line);
-        long heardNanos = leader.sessions.lastHeardNanos(session).orElseThrow();
+        // The leader's time stands still in this test, so the last message is dated back.
+        long heardNanos = leader.clock.leaderNanos() - 1;
+        ClientConnection served = leader.sessions.connectionOf(session);
+        leader.sessions.attach(session, served).messageReceived(served, heardNanos);
         line.ask(STAND_BY);
         line.ask(STAND_BY);
         assertThat(leader.sessions.lastHeardNanos(session)).hasValue(heardNanos);
