@@ -33,8 +33,9 @@ final class SessionPresence {
         if (!hasLeft(newConnection)) {
             connection = newConnection;
             move = Math.max(move, newConnection.move());
-            lastHeardNanos = leaderNanos;
         }
+        // The answer to OpenSession promises a whole TTL, on any connection.
+        lastHeardNanos = leaderNanos;
     }
 
     synchronized void disconnect(ClientConnection oldConnection) {
