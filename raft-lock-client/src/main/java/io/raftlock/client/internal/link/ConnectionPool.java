@@ -76,6 +76,11 @@ final class ConnectionPool {
         return connections.stream().anyMatch(each -> each.leadsTo(address) && !each.isSilent());
     }
 
+    /** Whether a connection to the address exists, in whatever state. */
+    boolean includes(Address address) {
+        return connections.stream().anyMatch(each -> each.leadsTo(address));
+    }
+
     /** Opens a connection if there is room for it, or room can be made. */
     boolean dial(Address address, @Nullable NodeConnection used) {
         if (!hasRoom(used)) {
@@ -115,7 +120,8 @@ final class ConnectionPool {
                 dials.subList(0, dials.indexOf(dial)).stream()
                         .anyMatch(older -> older.address.equals(dial.address));
         return dial != Collections.min(dials, likeliestFirst)
-                && ((isRepeat || isUnlikely(dial)) ? dial.isLate() : dial.isSilent());
+                && ((isRepeat || isUnlikely(dial)) ? dial.isLate() : dial.isSilent())
+                && (!context.endpoints().isConfigured(dial.address) || dial.hasHadTimeToConnect());
     }
 
     private boolean isUnlikely(NodeConnection dial) {

@@ -215,7 +215,7 @@ final class Dialer {
         }
         if (lacksSpare && pool.dials().allMatch(dial -> endpoints.hasProblem(dial.address))) {
             endpoints
-                    .next(pool::covers, any -> true)
+                    .next(pool::includes, any -> true)
                     .ifPresent(address -> pool.dial(address, used));
         }
     }

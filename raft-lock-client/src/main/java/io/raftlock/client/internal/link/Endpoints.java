@@ -34,6 +34,7 @@ public final class Endpoints {
 
     private double currentTurn;
     private int memberCount;
+    private long roundTripNanos;
 
     private static final class Node {
         private final Address address;
@@ -123,6 +124,15 @@ public final class Endpoints {
 
     boolean isUnlikely(Address address) {
         return find(address).filter(node -> node.isUnlikely).isPresent();
+    }
+
+    /** Returns the latest round trip to any node, or 0. */
+    long roundTripNanos() {
+        return roundTripNanos;
+    }
+
+    void measured(long nanos) {
+        roundTripNanos = nanos;
     }
 
     boolean isSingleNode() {

@@ -174,7 +174,12 @@ final class NodeConnection implements Transport.Listener {
         if (quietSinceNanos - triedNanos < TRY_SILENCE_NANOS) {
             silenceNanos = Math.max(silenceNanos, TRY_SILENCE_NANOS);
         }
-        return isLate() && (isDoubted || isQuietFor(silenceNanos));
+        return isLate() && (isDoubted || isQuietFor(silenceNanos)) && hasHadTimeToConnect();
+    }
+
+    /** TCP and TLS take two round trips, in which a dial hears nothing from the best of nodes. */
+    boolean hasHadTimeToConnect() {
+        return isReady || isQuietFor(context.endpoints().roundTripNanos() * 5 / 2);
     }
 
     boolean isDead() {
@@ -324,6 +329,11 @@ final class NodeConnection implements Transport.Listener {
         awaitedCalls--;
         if (call.purpose != Purpose.REQUEST) {
             roundTripNanos = quietSinceNanos - call.sentNanos;
+        }
+        if (call.purpose == Purpose.HANDSHAKE || (call.purpose == Purpose.PING && hasRoutes)) {
+            // The node has answered by itself, so a slow leader does not count.
+            context.endpoints()
+                    .measured(Math.min(roundTripNanos, context.settings().silenceNanos()));
         }
         if (call.purpose == Purpose.PING) {
             isPinging = false;
