@@ -50,6 +50,12 @@ class BugPatchesTest {
         assertMatchesOnce(bug, bug.change());
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aReachBugMatchesOnce(PlantedReachBugsTest.Bug bug) {
+        assertMatchesOnce(bug, bug.change());
+    }
+
     private static void assertMatchesOnce(Enum<?> bug, SourceChange change) {
         assertThatNoException()
                 .as("%s in %s", bug, bug.getDeclaringClass().getName())

@@ -24,6 +24,9 @@ final class ClientProcess implements Loop {
     /** Whether it has chosen its cluster, or is part of it. */
     boolean knowsCluster;
 
+    final Reach reach = new Reach();
+    Traffic traffic = Traffic.IGNORED;
+
     private final World world;
     private final SimNetwork network;
     private final DriftingClock clock;

@@ -38,7 +38,9 @@ final class ConnectionChecks {
         if (attached != null && node.leadsIn(attachedInTerm)) {
             node.lifetimes.arrived(attached);
         }
-        if (frame.request() instanceof Request.KeepAlive keepAlive) {
+        if (frame.request() instanceof Request.StandBy) {
+            attached = null;
+        } else if (frame.request() instanceof Request.KeepAlive keepAlive) {
             SessionId session = keepAlive.session();
             List<Long> granted =
                     keepAlive.pending().stream()
@@ -58,6 +60,9 @@ final class ConnectionChecks {
         } else if (response instanceof Response.Attached again) {
             attach(again.session());
             node.attached(again.session());
+        } else if (response instanceof Response.Route && !frame.isPush()) {
+            // A spare renews no session.
+            attached = null;
         } else if (response instanceof Response.KeptAlive answer) {
             checkNothingIsMissed(due, answer);
         } else if (due != null

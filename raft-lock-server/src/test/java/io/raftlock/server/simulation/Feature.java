@@ -60,6 +60,10 @@ enum Feature {
     FOREIGN_NODE,
     OLD_FOREIGN_NODE,
 
+    // Relays
+    RELAYED_GRANT,
+    RELAYED_PUSH,
+
     // Gateways
     HTTP_GRANT,
     HTTP_HANG_UP,

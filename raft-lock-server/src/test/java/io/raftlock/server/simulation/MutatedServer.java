@@ -58,6 +58,11 @@ final class MutatedServer extends ReloadingLoader {
         return invoke("loadHere", load, seed);
     }
 
+    /** Runs one scenario, and returns what it found. */
+    Optional<String> run(ReachScenario scenario, long seed) throws ReflectiveOperationException {
+        return invoke("reachHere", scenario, seed);
+    }
+
     private Optional<String> invoke(String method, Enum<?> input, long seed)
             throws ReflectiveOperationException {
         try {
@@ -78,6 +83,10 @@ final class MutatedServer extends ReloadingLoader {
 
     static void runHere(String schedules, long seed) {
         Simulation.run(Narrowed.valueOf(schedules).schedule(seed));
+    }
+
+    static void reachHere(String scenario, long seed) {
+        ReachScenario.valueOf(scenario).run(seed);
     }
 
     static void loadHere(String load, long seed) {

@@ -76,6 +76,16 @@ enum Narrowed {
     /** Clients search for their leader, and one endpoint leads to another cluster. */
     FOREIGN_NODE(Workload.MUTEXES, 3, fault(Fault.Kind.BLACKOUT, 2_000, 1_000)),
 
+    /** Relayed requests are delayed, while one node leads in term after term. */
+    RELAYS(
+            Workload.MUTEXES,
+            3,
+            fault(ELECT, 1_000, 0),
+            fault(LOSSY, 500, 300),
+            fault(ELECT, 100, 0),
+            fault(ELECT, 100, 0),
+            fault(ISOLATE, 1_000, 1_800)),
+
     PAUSES(Workload.MUTEXES, 3, fault(PAUSE, 2_000, 2_000)),
 
     /** A session is opened while the change of its user is under way. */
@@ -142,14 +152,14 @@ enum Narrowed {
                 faults.add(new Fault(fault.kind(), fault.afterMillis(), target, fault.millis()));
             }
         }
-        return new Schedule(
-                seed,
-                3,
-                4,
-                locks,
-                workload,
-                faults,
-                this == FOREIGN_NODE ? Set.of(Schedule.Trait.FOREIGN_NODE) : Set.of());
+        return new Schedule(seed, 3, 4, locks, workload, faults, traits());
+    }
+
+    private Set<Schedule.Trait> traits() {
+        if (this == RELAYS) {
+            return Set.of(Schedule.Trait.RELAYS, Schedule.Trait.PARTIAL_REACH);
+        }
+        return this == FOREIGN_NODE ? Set.of(Schedule.Trait.FOREIGN_NODE) : Set.of();
     }
 
     /** Returns the schedules in which that bug shows soonest. */

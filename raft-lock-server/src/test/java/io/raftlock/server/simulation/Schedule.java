@@ -37,7 +37,13 @@ record Schedule(
         /** One endpoint leads to another cluster. */
         FOREIGN_NODE,
         /** Frames and entries are never late by chance, so that delays can be judged. */
-        PUNCTUAL
+        PUNCTUAL,
+        /** Followers relay clients to the leader. */
+        RELAYS,
+        /** Most clients reach only some nodes. */
+        PARTIAL_REACH,
+        /** Some nodes and clients speak protocol 5, which has no relays. */
+        OLD_VERSIONS
     }
 
     Schedule(long seed, int nodes, int clients, int locks, Workload workload, List<Fault> faults) {
@@ -56,6 +62,15 @@ record Schedule(
                 EnumSet.of(
                         Trait.TINY_LIMITS, Trait.GATEWAYS, Trait.CLIENT_ERRORS, Trait.FOREIGN_NODE);
         traits.removeIf(trait -> chance.percent(70));
+        if (chance.percent(80)) {
+            traits.add(Trait.RELAYS);
+            if (chance.percent(60)) {
+                traits.add(Trait.PARTIAL_REACH);
+            }
+            if (chance.percent(30)) {
+                traits.add(Trait.OLD_VERSIONS);
+            }
+        }
         return new Schedule(
                 plain.seed,
                 plain.nodes,

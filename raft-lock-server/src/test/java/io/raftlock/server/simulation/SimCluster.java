@@ -50,6 +50,13 @@ final class SimCluster {
     private final List<Proposed> committed = new ArrayList<>();
 
     private final List<Proposed> tail = new ArrayList<>();
+
+    /** What the leader needs beyond the usual to commit an entry, or to confirm that it leads. */
+    long slownessNanos;
+
+    /** How long the followers take at most to replace a leader. */
+    long longestElectionMillis = Long.MAX_VALUE;
+
     private long term;
     private SimNode leader;
     private long leaderlessMillis;
@@ -82,7 +89,7 @@ final class SimCluster {
         network = new SimNetwork(world, this);
         upgradedAtNanos = isPunctual || chance.percent(85) ? 0 : chance.millisBetween(0, 12_000);
         for (int id = 1; id <= world.schedule.nodes(); id++) {
-            nodes.add(new SimNode("node-" + id + ":7401", this));
+            nodes.add(new SimNode("node-" + id + ":7401", this, world.schedule));
         }
         watch();
     }
@@ -120,6 +127,10 @@ final class SimCluster {
         return committed.get((int) index - 1);
     }
 
+    long term() {
+        return term;
+    }
+
     SimNode leader() {
         return leader;
     }
@@ -134,7 +145,7 @@ final class SimCluster {
         // What a deposed leader appends stays on its own disk, and is never committed.
         if (leads(proposed.by, proposed.term)) {
             tail.add(proposed);
-            commitLater(proposed, chance.millisBetween(0.2, isLate(3) ? 900 : 8));
+            commitLater(proposed, slownessNanos + chance.millisBetween(0.2, isLate(3) ? 900 : 8));
         }
     }
 
@@ -176,7 +187,7 @@ final class SimCluster {
     private void watch() {
         leaderlessMillis =
                 leader != null && leader.isWorking() ? 0 : leaderlessMillis + WATCH_MILLIS;
-        if (leaderlessMillis >= patienceMillis && hasMajority()) {
+        if (leaderlessMillis >= Math.min(patienceMillis, longestElectionMillis) && hasMajority()) {
             elect(chance.oneOf(nodes.stream().filter(SimNode::isAvailable).toList()));
         }
         if (leader != null) {
@@ -243,6 +254,7 @@ final class SimCluster {
         patienceMillis = chance.between(300, chance.percent(25) ? 9_000 : 2_500);
         SimNode before = leader;
         term++;
+        timeline.trace(next.address, "is elected in term", term);
         beginnings++;
         leader = next;
         committed.addAll(tail.subList(0, (int) chance.between(0, tail.size())));

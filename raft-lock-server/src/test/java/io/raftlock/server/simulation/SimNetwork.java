@@ -26,13 +26,17 @@ final class SimNetwork {
     private double troublePercent;
 
     private long lossyUntilNanos;
+    private int dialed;
     private ForeignNode foreignNode;
+
+    final SimRelays relays;
 
     SimNetwork(World world, SimCluster cluster) {
         this.world = world;
         this.cluster = cluster;
         timeline = world.timeline;
         chance = world.chance;
+        relays = new SimRelays(world, cluster);
         troublePercent = world.isPunctual() ? 0 : chance.oneOf(List.of(0.2, 1.0, 4.0));
     }
 
@@ -57,14 +61,21 @@ final class SimNetwork {
         if (foreignNode != null && foreignNode.occupies(address)) {
             return foreignNode.accept(client, listener);
         }
-        Link link = new Link(client, cluster.node(address), listener);
+        Link link = new Link(client, client.reach.nodeAt(address, cluster), listener);
         links.add(link);
-        link.toNode.send(link::accept);
+        timeline.trace(link, "dials", address);
+        client.traffic.opened(link);
+        if (client.reach.reaches(address)) {
+            link.toNode.send(link::accept);
+        } else if (client.reach.isRefused) {
+            link.toNode.send(() -> link.toClient.send(link::closeAtClient));
+        }
         return link;
     }
 
     void resetAll() {
         List.copyOf(links).forEach(Link::reset);
+        relays.resetAll();
     }
 
     /** A process has died, or its whole machine, which tells nobody. */
@@ -72,12 +83,29 @@ final class SimNetwork {
         boolean isSilent = chance.percent(30);
         Predicate<Link> isOwn = link -> link.client == process || link.node == process;
         links.stream().filter(isOwn).toList().forEach(isSilent ? Link::fallSilent : Link::reset);
+        relays.died(process, isSilent);
+    }
+
+    /** Returns how long a packet takes. If it meets trouble, that may break its connection. */
+    long delayNanos(boolean isBroken, Runnable reset, Runnable fallSilent) {
+        long delayNanos = chance.millisBetween(0.1, 3);
+        boolean isLossy = timeline.nowNanos() < lossyUntilNanos;
+        if (isBroken || !chance.percent(isLossy ? 35 : troublePercent)) {
+            return delayNanos;
+        }
+        if (chance.percent(30)) {
+            reset.run();
+        } else if (chance.percent(7)) {
+            fallSilent.run();
+        }
+        return delayNanos + chance.millisBetween(0, chance.percent(10) ? 8_000 : 600);
     }
 
     /** One connection. Its methods are those of the client's end. */
     final class Link implements Transport.Connection {
+        final SimNode node;
+        private final int number = ++dialed;
         private final ClientProcess client;
-        private final SimNode node;
         private final Transport.Listener listener;
         private final ConnectionChecks checks;
         private final Pipe toNode = new Pipe();
@@ -108,14 +136,21 @@ final class SimNetwork {
             // The kernel accepts it also for a process that is paused.
             nodeLane = node.sockets();
             nodeLane.run(() -> accepted = node.accept(this::respond, this::closeByNode));
-            toClient.send(() -> atClient(listener::connected));
+            Runnable connected = () -> toClient.send(() -> atClient(listener::connected));
+            if (client.reach.hasTls) {
+                Lane lane = nodeLane;
+                toClient.send(() -> toNode.send(() -> lane.run(connected)));
+            } else {
+                connected.run();
+            }
         }
 
         @Override
         public void send(RequestFrame sent) {
             client.mayFail();
             client.knowsCluster |= !(sent.request() instanceof Request.Hello);
-            RequestFrame frame = Bytes.written(sent);
+            RequestFrame frame = Bytes.written(inCommonProtocol(sent));
+            client.traffic.sent(this, frame.request());
             timeline.trace(this, "sends", frame);
             toNode.send(
                     () -> {
@@ -126,15 +161,30 @@ final class SimNetwork {
                     });
         }
 
+        /** An old version is the present code, held to the protocol of its time. */
+        private RequestFrame inCommonProtocol(RequestFrame frame) {
+            int newest = node.isOld ? Reach.OLD_PROTOCOL : client.reach.newestProtocol;
+            return frame.request() instanceof Request.Hello hello && hello.maxVersion() > newest
+                    ? new RequestFrame(
+                            frame.group(),
+                            frame.callId(),
+                            new Request.Hello(hello.minVersion(), newest, hello.login()))
+                    : frame;
+        }
+
         private void respond(ResponseFrame sent) {
             ResponseFrame frame = Bytes.written(sent);
-            checks.written(frame);
+            // What a follower passes on has been checked at the leader.
+            if (!node.isPassingOn()) {
+                checks.written(frame);
+            }
             toClient.send(() -> atClient(() -> deliver(frame)));
         }
 
         private void deliver(ResponseFrame frame) {
             timeline.trace(this, "receives", frame);
             Response response = frame.response();
+            client.traffic.received(this, response);
             if (response instanceof Response.NotLeader) {
                 isHeeded = false;
             } else if (response instanceof Response.SessionOpened
@@ -150,6 +200,8 @@ final class SimNetwork {
         @Override
         public void close() {
             isClosedAtClient = true;
+            timeline.trace(this, "closes", "the connection");
+            client.traffic.closed(this);
             links.remove(this);
             toNode.send(this::closeAtNode);
         }
@@ -183,21 +235,31 @@ final class SimNetwork {
                     });
         }
 
+        /** Whether it is neither broken nor waiting for TCP to repeat a packet. */
+        boolean isWorking() {
+            long dueNanos =
+                    timeline.nowNanos()
+                            + TimeUnit.MILLISECONDS.toNanos(client.reach.roundTripMillis + 10);
+            return !isBroken
+                    && Math.max(toNode.lastArrivalNanos, toClient.lastArrivalNanos) <= dueNanos;
+        }
+
         private void fallSilent() {
             isBroken = true;
             links.remove(this);
         }
 
         /** Frames that are on their way arrive only if they are faster than the news. */
-        private void reset() {
+        void reset() {
             fallSilent();
             timeline.in(chance.millisBetween(0, 10), this::closeAtNode);
-            timeline.in(chance.millisBetween(0, 10), this::closeAtClient);
+            long newsNanos = client.reach.delayNanos(node, timeline.nowNanos());
+            timeline.in(newsNanos + chance.millisBetween(0, 10), this::closeAtClient);
         }
 
         @Override
         public String toString() {
-            return client + " at " + node.address;
+            return client + " at " + node.address + "#" + number;
         }
 
         /** One direction. */
@@ -206,25 +268,14 @@ final class SimNetwork {
 
             void send(Runnable arrival) {
                 long now = timeline.nowNanos();
-                long delayNanos = chance.millisBetween(0.1, 3);
-                if (!isBroken && chance.percent(now < lossyUntilNanos ? 35 : troublePercent)) {
-                    delayNanos += trouble();
-                }
+                long delayNanos =
+                        delayNanos(isBroken, Link.this::reset, Link.this::fallSilent)
+                                + client.reach.delayNanos(node, now);
                 if (!isBroken) {
                     long leavesNanos = Math.max(now, client.cutOffUntilNanos());
                     lastArrivalNanos = Math.max(lastArrivalNanos, leavesNanos + delayNanos);
                     timeline.in(lastArrivalNanos - now, arrival);
                 }
-            }
-
-            /** Breaks the connection, or returns for how long this direction stalls. */
-            private long trouble() {
-                if (chance.percent(30)) {
-                    reset();
-                } else if (chance.percent(7)) {
-                    fallSilent();
-                }
-                return chance.millisBetween(0, chance.percent(10) ? 8_000 : 600);
             }
         }
     }

@@ -14,6 +14,7 @@ import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
+import io.raftlock.server.relay.RelayHost;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -31,6 +32,11 @@ import java.util.function.LongSupplier;
 final class SimNode implements ReplicatedLog {
     final String address;
     final Lifetimes lifetimes;
+
+    /** Whether it speaks only protocol 5. */
+    final boolean isOld;
+
+    private final boolean hasRelays;
     private final SimCluster cluster;
     private final Timeline timeline;
     private final Chance chance;
@@ -43,12 +49,19 @@ final class SimNode implements ReplicatedLog {
     private Lane engine;
     private Lane sockets;
     private Lane timers;
+    private Lane relayLane;
+    private RelayHost relayHost;
+    private boolean isPassingOn;
     private VirtualNode<SimNode> service;
     private LockStateMachine machine;
     private long applied;
     private final Set<Proposed> underWay = new LinkedHashSet<>();
     private Proposed batch;
+
+    /** The last term in which it has led, and the last of which it has heard. */
     private long term;
+
+    private long heardTerm;
     private String leaderAddress;
     private boolean leading;
     private boolean catchingUp;
@@ -57,12 +70,14 @@ final class SimNode implements ReplicatedLog {
     private boolean isolated;
     private boolean lagging;
 
-    SimNode(String address, SimCluster cluster) {
+    SimNode(String address, SimCluster cluster, Schedule schedule) {
         this.address = address;
         this.cluster = cluster;
         timeline = cluster.timeline;
         chance = cluster.chance;
         clock = chance.clock();
+        isOld = schedule.has(Schedule.Trait.OLD_VERSIONS) && chance.percent(35);
+        hasRelays = schedule.has(Schedule.Trait.RELAYS) && !isOld;
         lifetimes = new Lifetimes(timeline);
         start();
     }
@@ -71,6 +86,7 @@ final class SimNode implements ReplicatedLog {
         engine = new Lane(timeline, clock);
         sockets = new Lane(timeline, clock);
         timers = new Lane(timeline, clock);
+        relayLane = hasRelays ? new Lane(timeline, clock) : null;
         down = false;
         batch = null;
         term = 0;
@@ -79,6 +95,16 @@ final class SimNode implements ReplicatedLog {
         load(saved);
         service = new VirtualNode<>(address, this, new LateTimers(timers), cluster.limits);
         service.identifyAs(this::identity);
+        if (hasRelays) {
+            relayHost = service.enableRelays();
+            relayLane.schedule(() -> cluster.network.relays.connect(this), 0);
+        }
+    }
+
+    private List<Lane> lanes() {
+        return hasRelays
+                ? List.of(engine, sockets, timers, relayLane)
+                : List.of(engine, sockets, timers);
     }
 
     ClusterIdentity identity() {
@@ -124,6 +150,29 @@ final class SimNode implements ReplicatedLog {
         cluster.heardAgain(session);
     }
 
+    boolean isIsolated() {
+        return isolated;
+    }
+
+    Lane relayLane() {
+        return relayLane;
+    }
+
+    RelayHost relayHost() {
+        return relayHost;
+    }
+
+    /** Runs what passes the leader's frames on to this node's clients. */
+    void passOn(Runnable delivery) {
+        isPassingOn = true;
+        delivery.run();
+        isPassingOn = false;
+    }
+
+    boolean isPassingOn() {
+        return isPassingOn;
+    }
+
     Lane sockets() {
         return sockets;
     }
@@ -145,7 +194,7 @@ final class SimNode implements ReplicatedLog {
         down = true;
         leading = false;
         underWay.clear();
-        List.of(engine, sockets, timers).forEach(Lane::stop);
+        lanes().forEach(Lane::stop);
         lifetimes.disturbedFor(0);
         cluster.network.died(this);
     }
@@ -160,7 +209,7 @@ final class SimNode implements ReplicatedLog {
     /** Threads and sockets come back in any order. */
     void pause(long millis) {
         long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
-        for (Lane lane : List.of(engine, sockets, timers)) {
+        for (Lane lane : lanes()) {
             lane.pause(nanos + chance.millisBetween(0, 50));
         }
         lifetimes.disturbedFor(nanos);
@@ -255,7 +304,11 @@ final class SimNode implements ReplicatedLog {
     }
 
     private void hearOf(SimNode leader) {
-        if (leader != null && leader != this && !leader.address.equals(leaderAddress)) {
+        if (leader == null || leader == this) {
+            return;
+        }
+        if (!leader.address.equals(leaderAddress) || (hasRelays && leader.term > heardTerm)) {
+            heardTerm = hasRelays ? cluster.term() : 0;
             leaderAddress = leader.address;
             service.events().leaderHeard(leaderAddress);
         }
@@ -338,7 +391,7 @@ final class SimNode implements ReplicatedLog {
         long inTerm = term;
         Lane asking = engine;
         timeline.in(
-                chance.millisBetween(0.1, isolated ? 900 : 4),
+                cluster.slownessNanos + chance.millisBetween(0.1, isolated ? 900 : 4),
                 () -> {
                     boolean leads =
                             !isolated && cluster.leads(this, inTerm) && !cluster.isRefusing();
@@ -361,7 +414,11 @@ final class SimNode implements ReplicatedLog {
 
     @Override
     public Leadership leadership() {
-        return new Leadership(leading ? "LEADER" : "FOLLOWER", term, leading, leaderAddress);
+        return new Leadership(
+                leading ? "LEADER" : "FOLLOWER",
+                leading ? term : Math.max(term, heardTerm),
+                leading,
+                leaderAddress);
     }
 
     // -- proposals

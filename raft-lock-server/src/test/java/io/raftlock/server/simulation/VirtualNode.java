@@ -16,6 +16,7 @@ import io.raftlock.server.net.ClientChannel;
 import io.raftlock.server.net.ClientConnection;
 import io.raftlock.server.net.LockService;
 import io.raftlock.server.net.NodeFacts;
+import io.raftlock.server.relay.RelayHost;
 import io.raftlock.server.session.NodeClock;
 
 import java.util.ArrayDeque;
@@ -70,6 +71,11 @@ public final class VirtualNode<L extends ReplicatedLog> {
 
     void identifyAs(Supplier<ClusterIdentity> cluster) {
         identity = cluster;
+    }
+
+    /** Must be called before the first connection is accepted. */
+    RelayHost enableRelays() {
+        return service.frontEnd().enableRelays(Integer.MAX_VALUE);
     }
 
     public L log() {

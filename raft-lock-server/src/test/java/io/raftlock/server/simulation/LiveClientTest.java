@@ -1,0 +1,80 @@
+package io.raftlock.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A live client keeps its locks. With a TTL of at least 10 s, default timeouts and a round trip of
+ * up to 1 s, one crash, pause or cut per TTL costs a client no lock, if its used or spare
+ * connection leads to a node that reaches the leader or its successor. A round trip that jumps to 3
+ * s, with no other fault, costs none either.
+ *
+ * <p>Takes the properties of {@link SimulationTest}, and runs a tenth as many seeds.
+ */
+class LiveClientTest {
+    private static final int SCHEDULES_PER_SEED = 10;
+    private static final int MAX_FAILURES = 20;
+
+    @Test
+    void oneFaultPerTtlCostsNoLock() {
+        runSeedsOf(ReachScenario.ONE_FAULT_PER_TTL);
+    }
+
+    @Test
+    void aClientThatIsCutFromTheLeaderKeepsItsLockAndReturns() {
+        runSeedsOf(ReachScenario.CUT_FROM_LEADER);
+    }
+
+    @Test
+    void aRoundTripThatJumpsToThreeSecondsCostsNoLock() {
+        runSeedsOf(ReachScenario.ROUND_TRIP_JUMPS);
+    }
+
+    @Test
+    void aSlowLeaderMovesAClientAtMostOncePerKeepAlivePeriod() {
+        runSeedsOf(ReachScenario.SLOW_LEADER);
+    }
+
+    @Test
+    void aLateAttachDoesNotTakeThePushes() {
+        runSeedsOf(ReachScenario.LATE_ATTACH);
+    }
+
+    @Test
+    void aLateOpenSessionDoesNotTakeThePushes() {
+        runSeedsOf(ReachScenario.LATE_OPEN_SESSION);
+    }
+
+    @Test
+    void aLateOpenSessionStillRenewsTheSession() {
+        runSeedsOf(ReachScenario.LAST_OPEN_SESSION);
+    }
+
+    @Test
+    void aDialOnASlowNetworkGetsTheTimeForItsHandshakes() {
+        runSeedsOf(ReachScenario.COLD_RECONNECT);
+    }
+
+    private static void runSeedsOf(ReachScenario scenario) {
+        Long only = Long.getLong("simulation.seed");
+        if (only != null) {
+            scenario.run(only);
+            return;
+        }
+        long first = Long.getLong("simulation.first", 1);
+        long seeds = Math.max(1, Long.getLong("simulation.schedules", 500) / SCHEDULES_PER_SEED);
+        List<String> failures = new ArrayList<>();
+        for (long seed = first; seed < first + seeds && failures.size() < MAX_FAILURES; seed++) {
+            try {
+                scenario.run(seed);
+            } catch (Violation violation) {
+                failures.add("seed %d: %.400s".formatted(seed, violation.getMessage()));
+            }
+        }
+        assertThat(failures).as("replay with -Dsimulation.seed=SEED").isEmpty();
+    }
+}
