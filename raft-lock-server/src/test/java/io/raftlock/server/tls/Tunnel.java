@@ -17,7 +17,7 @@ final class Tunnel implements AutoCloseable {
     private final AtomicLong bytes = new AtomicLong();
 
     Tunnel(int port, int targetPort) throws IOException {
-        entrance = new ServerSocket(port, 50, InetAddress.getByName(RawCaller.HOST));
+        entrance = new ServerSocket(port, 50, InetAddress.getAllByName(RawCaller.HOST)[0]);
         inBackground(() -> accept(targetPort));
     }
 
