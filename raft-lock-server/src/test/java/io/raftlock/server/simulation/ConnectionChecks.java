@@ -35,12 +35,13 @@ final class ConnectionChecks {
 
     /** A frame has reached the node's machine; whether the process runs is another matter. */
     void arrived(RequestFrame frame) {
+        if (frame.request() instanceof Request.StandBy) {
+            attached = null;
+        }
         if (attached != null && node.leadsIn(attachedInTerm)) {
             node.lifetimes.arrived(attached);
         }
-        if (frame.request() instanceof Request.StandBy) {
-            attached = null;
-        } else if (frame.request() instanceof Request.KeepAlive keepAlive) {
+        if (frame.request() instanceof Request.KeepAlive keepAlive) {
             SessionId session = keepAlive.session();
             List<Long> granted =
                     keepAlive.pending().stream()
