@@ -10,6 +10,7 @@ import io.raftlock.protocol.RequestFrame;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -45,6 +46,7 @@ class LoadBalancerTest extends SimulatedClient {
     private IntSupplier pick = () -> random.nextInt(cluster.nodes.size());
 
     private int turn;
+    private boolean isBalancerDown;
 
     /** Those through the balancer. */
     private int connects;
@@ -52,6 +54,9 @@ class LoadBalancerTest extends SimulatedClient {
     private Transport.Connection connect(Address address, Transport.Listener listener) {
         if (address.equals(BALANCER)) {
             connects++;
+            if (isBalancerDown) {
+                return cluster.connect(NOBODY, listener);
+            }
             return cluster.connect(cluster.nodes.get(pick.getAsInt()).address, listener);
         }
         return switch (members) {
@@ -173,6 +178,26 @@ class LoadBalancerTest extends SimulatedClient {
         List<LockGrant> grants = grants(CLIENTS);
         cluster.cutConnections();
         loop.advance(TTL.multipliedBy(2));
+        assertThat(grants).allMatch(LockGrant::isHeld);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DROPPED, 3, 2", "DROPPED, 5, 3", "DROPPED, 5, 6", "REFUSED, 5, 6"})
+    void clientsKeepTheirLocksWhenTheirOnlyEndpointIsDownForAWhile(
+            Members network, int nodes, int seconds) {
+        members = network;
+        growTo(nodes);
+        pick = () -> 0;
+        List<LockGrant> grants = grants(CLIENTS);
+
+        isBalancerDown = true;
+        cluster.cutConnections();
+        loop.advance(Duration.ofSeconds(seconds));
+        isBalancerDown = false;
+        loop.advance(Duration.ofMillis(1_100));
+
+        assertThat(cluster.connections()).isGreaterThanOrEqualTo(CLIENTS);
+        loop.advance(TTL);
         assertThat(grants).allMatch(LockGrant::isHeld);
     }
 

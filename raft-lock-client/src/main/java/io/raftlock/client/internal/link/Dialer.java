@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -131,22 +132,17 @@ final class Dialer {
                 || !pool.hasRoom(used)) {
             return;
         }
-        balancer.or(
-                        () ->
-                                endpoints.next(
-                                        pool::covers,
-                                        each -> triesAll || !endpoints.hasProblem(each)))
-                .ifPresent(
-                        address -> {
-                            long now = alarm.nowNanos();
-                            restartIfRested(now);
-                            dialUrgently(address, used);
-                            nextSearchNanos =
-                                    now
-                                            + (balancer.isPresent() ? redialPauses : searchPauses)
-                                                    .nextNanos();
-                            alarm.ringBy(nextSearchNanos);
-                        });
+        Predicate<Address> isWanted = each -> triesAll || !endpoints.hasProblem(each);
+        List<Address> addresses =
+                balancer.map(List::of).orElseGet(() -> endpoints.next(pool::covers, isWanted));
+        if (addresses.isEmpty()) {
+            return;
+        }
+        addresses.forEach(address -> dialUrgently(address, used));
+        long now = alarm.nowNanos();
+        restartIfRested(now);
+        nextSearchNanos = now + (balancer.isPresent() ? redialPauses : searchPauses).nextNanos();
+        alarm.ringBy(nextSearchNanos);
     }
 
     /** Returns a load balancer whose nodes name a leader that is probably alive. */
@@ -216,7 +212,7 @@ final class Dialer {
         if (lacksSpare && pool.dials().allMatch(dial -> endpoints.hasProblem(dial.address))) {
             endpoints
                     .next(pool::includes, any -> true)
-                    .ifPresent(address -> pool.dial(address, used));
+                    .forEach(address -> pool.dial(address, used));
         }
     }
 }

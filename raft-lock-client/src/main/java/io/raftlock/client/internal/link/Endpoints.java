@@ -23,16 +23,13 @@ import java.util.stream.Stream;
  * addresses does.
  */
 public final class Endpoints {
-    /** How many turns an address misses if it keeps failing, or is unlikely to be reachable. */
-    private static final int MISSED_TURNS = 4;
-
     private final int configuredCount;
     private final RandomGenerator random;
 
     /** The configured nodes, followed by the learned ones, newest last. Immutable. */
     private volatile List<Node> nodes;
 
-    private double currentTurn;
+    private long lastTurn = 1;
     private int memberCount;
     private long roundTripNanos;
 
@@ -42,10 +39,9 @@ public final class Endpoints {
 
         private double turn;
 
-        /** Whether connections keep failing, or the member list suggests that they will. */
+        /** Whether the member list suggests that it is gone, or on another network. */
         private boolean isUnlikely;
 
-        private boolean hasFailed;
         private boolean isMember;
         private boolean isBusy;
 
@@ -78,23 +74,32 @@ public final class Endpoints {
     }
 
     /**
-     * Returns the address whose turn it is. One that is taken is passed over, unless it is a front
-     * and the best chance of reaching another node.
+     * Returns the addresses whose turn it is: a likely one, and also an unlikely one if the first
+     * is not promising. An address that is taken is passed over, unless it is a front and the best
+     * chance of reaching another node.
      */
-    Optional<Address> next(Predicate<Address> isTaken, Predicate<Address> isWanted) {
+    List<Address> next(Predicate<Address> isTaken, Predicate<Address> isWanted) {
         boolean areAllTaken = configured().allMatch(node -> isTaken.test(node.address));
         Predicate<Node> mayLeadElsewhere =
                 node -> isFront(node.address) && (areAllTaken || node.leadsToSeveralNodes);
+        Predicate<Node> isEligible =
+                mayLeadElsewhere
+                        .or(node -> !isTaken.test(node.address))
+                        .and(node -> isWanted.test(node.address));
+        Optional<Address> likely = takeTurn(isEligible.and(node -> !node.isUnlikely));
+        Optional<Address> unlikely =
+                likely.filter(isTaken.or(this::hasProblem).negate()).isPresent()
+                        ? Optional.empty()
+                        : takeTurn(isEligible.and(node -> node.isUnlikely));
+        return Stream.concat(likely.stream(), unlikely.stream()).toList();
+    }
+
+    private Optional<Address> takeTurn(Predicate<Node> isEligible) {
         Optional<Node> next =
                 nodes.stream()
-                        .filter(node -> isWanted.test(node.address))
-                        .filter(mayLeadElsewhere.or(node -> !isTaken.test(node.address)))
+                        .filter(isEligible)
                         .min(Comparator.comparingDouble(node -> node.turn));
-        next.ifPresent(
-                node -> {
-                    currentTurn = Math.max(currentTurn, node.turn);
-                    node.turn = currentTurn + 1;
-                });
+        next.ifPresent(node -> node.turn = ++lastTurn);
         return next.map(node -> node.address);
     }
 
@@ -182,21 +187,14 @@ public final class Endpoints {
         boolean areMembersPreferred = members.contains(reporterAddress);
         for (Node node : nodes) {
             node.isMember = members.contains(node.address);
-            if (node.isMember != areMembersPreferred) {
-                postpone(node);
-            }
+            node.isUnlikely = node.isMember != areMembersPreferred;
         }
     }
 
     private Node learnedNode(Address address) {
         Node node = new Node(address);
-        node.turn = currentTurn + random.nextDouble();
+        node.turn = random.nextDouble();
         return node;
-    }
-
-    private void postpone(Node node) {
-        node.isUnlikely = true;
-        node.turn = Math.min(Math.max(node.turn, currentTurn), currentTurn + 1) + MISSED_TURNS;
     }
 
     /** Records that a node has completed a handshake at the address. */
@@ -209,8 +207,6 @@ public final class Endpoints {
                                     !Objects.requireNonNullElse(node.nodeId, nodeId).equals(nodeId);
                             node.nodeId = nodeId;
                             node.isUnlikely = false;
-                            node.hasFailed = false;
-                            node.turn = Math.min(node.turn, currentTurn + 1);
                         });
     }
 
@@ -239,19 +235,6 @@ public final class Endpoints {
 
     void cannotServe(Address address) {
         find(address).ifPresent(node -> node.cannotServe = true);
-    }
-
-    /** Records a failure. One alone may be a restart, but more cost the address some turns. */
-    void failed(Address address, String reason) {
-        setProblem(address, reason, false);
-        find(address)
-                .ifPresent(
-                        node -> {
-                            if ((node.hasFailed || node.isUnlikely) && !node.leadsToSeveralNodes) {
-                                postpone(node);
-                            }
-                            node.hasFailed = true;
-                        });
     }
 
     void setProblem(Address address, @Nullable String problem, boolean isBusy) {

@@ -373,7 +373,7 @@ public final class LeaderLink {
         @Override
         public void failed(NodeConnection connection, String reason) {
             pool.close(connection);
-            endpoints.failed(connection.address, reason);
+            endpoints.setProblem(connection.address, reason, false);
             if (connection == used && isConfirmed) {
                 // The connection may merely have been reset.
                 endpoints.prefer(connection.address);

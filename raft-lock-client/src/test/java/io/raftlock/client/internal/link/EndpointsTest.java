@@ -26,13 +26,14 @@ class EndpointsTest {
     }
 
     private List<Address> next(int count) {
-        return Stream.generate(() -> endpoints.next(none -> false, any -> true).orElseThrow())
+        return Stream.generate(() -> endpoints.next(none -> false, any -> true))
                 .limit(count)
+                .flatMap(List::stream)
                 .toList();
     }
 
     private void fail(Address... nodes) {
-        Arrays.stream(nodes).forEach(node -> endpoints.failed(node, "refused"));
+        Arrays.stream(nodes).forEach(node -> endpoints.setProblem(node, "refused", false));
     }
 
     @Test
@@ -55,15 +56,15 @@ class EndpointsTest {
         balanced.reached(E, "n1");
         balanced.learnMembers(List.of(A, B, C), E);
 
-        assertThat(balanced.next(E::equals, any -> true)).contains(E);
-        assertThat(
-                        Stream.generate(() -> balanced.next(E::equals, any -> true).orElseThrow())
-                                .limit(9))
-                .contains(A, B, C);
+        assertThat(balanced.next(E::equals, any -> true))
+                .hasSize(2)
+                .startsWith(E)
+                .containsAnyOf(A, B, C);
     }
 
     @Test
     void theMembersReplaceWhatWasLearntBefore() {
+        fail(A);
         endpoints.learn(E);
         endpoints.learnMembers(List.of(A, D), A);
         assertThat(next(40)).contains(A, B, C, D).doesNotContain(E);
@@ -72,28 +73,21 @@ class EndpointsTest {
     }
 
     @Test
-    void configuredNodesThatAreNoMembersAreTriedLessOften() {
+    void configuredNodesThatAreNoMembersAreTriedOnlyBesideMembersThatFail() {
         endpoints.learnMembers(List.of(C, D, E), D);
-        assertThat(next(11)).containsOnly(C, D, E);
-        assertThat(next(6)).contains(A, B, C, D, E);
+        assertThat(next(21)).containsOnly(C, D, E);
+        fail(C, D, E);
+        assertThat(next(3)).hasSize(6).containsOnly(A, B, C, D, E);
     }
 
     @Test
-    void membersWithAddressesUnlikeThoseThatTheClientUsesAreTriedLessOften() {
+    void soAreMembersWithAddressesUnlikeThoseThatTheClientUsesUntilTheyAnswer() {
         endpoints.learnMembers(List.of(D, E), A);
-        assertThat(next(11)).containsOnly(A, B, C);
-        assertThat(next(6)).contains(A, B, C, D, E);
-    }
-
-    @Test
-    void aNodeThatFailsTwiceIsTriedLessOftenUntilItAnswers() {
-        fail(A);
-        assertThat(next(3)).contains(A);
-        fail(A);
-        assertThat(next(6)).doesNotContain(A);
-        assertThat(next(5)).contains(A);
-        endpoints.reached(A, "n1");
-        assertThat(next(3)).contains(A);
+        assertThat(next(21)).containsOnly(A, B, C);
+        endpoints.reached(D, "n4");
+        assertThat(next(4)).containsExactlyInAnyOrder(A, B, C, D);
+        fail(A, B, C, D);
+        assertThat(next(1)).hasSize(2).endsWith(E);
     }
 
     @Test
@@ -117,6 +111,7 @@ class EndpointsTest {
         List<Address> many = IntStream.range(0, 100).mapToObj(n -> node("n" + n)).toList();
         endpoints.learnMembers(many, A);
         many.subList(50, 100).forEach(endpoints::learn);
+        fail(A);
         assertThat(next(200).stream().distinct()).hasSize(3 + 16).contains(many.get(99));
     }
 
