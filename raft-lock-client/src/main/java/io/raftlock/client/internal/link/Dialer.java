@@ -90,6 +90,11 @@ final class Dialer {
         if (now - nextSearchNanos > 0) {
             nextSearchNanos = now + pauseNanos;
         }
+        Address leader = formerlyUsed.offer().leader();
+        if (leader != null && spare.filter(other -> other.offer().term() != 0).isPresent()) {
+            // If that leader is alive, the spare relays to it.
+            leaderDialedNanos.put(leader, now);
+        }
         redialFromNanos = now + silenceNanos;
         missedLeader = spare.map(other -> other.offer().leader()).orElse(null);
     }

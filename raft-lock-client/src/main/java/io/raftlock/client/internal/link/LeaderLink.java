@@ -320,6 +320,10 @@ public final class LeaderLink {
         if (needsService) {
             searchLog.recordFailure(alarm.nowNanos());
         }
+        if (alarm.isLagging() && (!needsService || pool.others(current).findAny().isPresent())) {
+            // The delay is probably this process's own, and handshakes would add to it.
+            return;
+        }
         dialer.dialLeaders(current);
         if (current == null
                 || pool.others(current)
@@ -340,7 +344,9 @@ public final class LeaderLink {
         }
         if (current.offer().serves()) {
             pool.trim(current, wantsSpare || !isCalm);
-            dialer.improve(current, wantsSpare);
+            if (!alarm.isLagging()) {
+                dialer.improve(current, wantsSpare);
+            }
         }
     }
 

@@ -45,6 +45,16 @@ public final class NettyTransport implements Transport {
      */
     private static final int MAX_LOOKUPS = 32;
 
+    /**
+     * Computes the TLS handshakes of all clients in the process. With a thread each, many clients
+     * would take the processors from the loops that send their keep-alives.
+     */
+    private static final ExecutorService HANDSHAKES =
+            newBackgroundExecutor(
+                    "raft-lock-tls", IoThreads.count(Runtime.getRuntime().availableProcessors()));
+
+    private static final ExecutorService RELOADS = newBackgroundExecutor("raft-lock-tls-files", 1);
+
     private final NettyLoop loop;
     private final Bootstrap bootstrap;
     private final ExecutorService backgroundExecutor;
@@ -79,7 +89,7 @@ public final class NettyTransport implements Transport {
                         .channelFactory(sockets)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                         .option(ChannelOption.TCP_NODELAY, true);
-        this.backgroundExecutor = newBackgroundExecutor(threadName);
+        this.backgroundExecutor = newBackgroundExecutor(threadName, MAX_LOOKUPS);
         this.nameService = nameService;
         this.resolver = new EndpointResolver(loop, backgroundExecutor, nameService);
     }
@@ -89,11 +99,11 @@ public final class NettyTransport implements Transport {
         resolver = new EndpointResolver(loop, backgroundExecutor, nameService);
     }
 
-    private static ExecutorService newBackgroundExecutor(String name) {
+    private static ExecutorService newBackgroundExecutor(String name, int size) {
         ThreadPoolExecutor threads =
                 new ThreadPoolExecutor(
-                        MAX_LOOKUPS,
-                        MAX_LOOKUPS,
+                        size,
+                        size,
                         1,
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(),
@@ -108,7 +118,7 @@ public final class NettyTransport implements Transport {
             // Changed TLS files are reloaded in the background, so that a slow disk cannot block
             // the loop. This connection may therefore still use the old files.
             Runnable reloadIfChanged = tls::look;
-            boolean unused = ClientThreads.tryExecute(backgroundExecutor, reloadIfChanged);
+            boolean unused = ClientThreads.tryExecute(RELOADS, reloadIfChanged);
         }
         NettyConnection connection = new NettyConnection(listener, address);
         byte[] ipLiteral = NetUtil.createByteArrayFromIpAddressString(address.host());
@@ -121,8 +131,8 @@ public final class NettyTransport implements Transport {
     }
 
     /** Without a thread for it, a short computation on the loop is better than no connection. */
-    private void runHandshakeTask(Runnable task) {
-        if (!ClientThreads.tryExecute(backgroundExecutor, task)) {
+    private static void runHandshakeTask(Runnable task) {
+        if (!ClientThreads.tryExecute(HANDSHAKES, task)) {
             task.run();
         }
     }
@@ -204,7 +214,7 @@ public final class NettyTransport implements Transport {
                                         channel.alloc(),
                                         node.host(),
                                         node.port(),
-                                        NettyTransport.this::runHandshakeTask,
+                                        NettyTransport::runHandshakeTask,
                                         HANDSHAKE_TIMEOUT);
                 channel.pipeline().addLast(handler);
             }
