@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.client.internal.link.Address;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -206,6 +207,40 @@ class LeaderSearchTest extends SimulatedClient {
 
         assertThat(grants).allMatch(LockGrant::isHeld);
         assertThat(cluster.count(Request.Attach.class)).isZero();
+    }
+
+    @Test
+    void aClientWhoseOwnLoopIsLateReadsItsAnswersInsteadOfDialing() throws Exception {
+        thread.call(() -> client.describe("k"));
+        loop.advance(TTL);
+        cluster.connects.clear();
+        CompletableFuture<LockGrant> future = lock.acquireAsync();
+        loop.settle();
+
+        loop.pause(Duration.ofSeconds(1));
+
+        timeUntilDone(future, TTL);
+        assertThat(cluster.connects).isEmpty();
+    }
+
+    @Test
+    void aClientWithASpareThatReportsRoutesDoesNotRushToADeadLeader() {
+        grant();
+        loop.advance(TTL);
+        String leader = cluster.nodes.get(0).address.toString();
+        cluster.answers(Request.StandBy.class, new Response.Route(1, leader, false, false));
+        for (ScriptedCluster.Node node : cluster.nodes) {
+            Response route = new Response.Route(1, leader, node == cluster.nodes.get(0), false);
+            node.connections.forEach(
+                    wire -> wire.deliver(new ResponseFrame(ResponseFrame.PUSH, route)));
+        }
+        loop.advance(TTL);
+        cluster.connects.clear();
+
+        cluster.kill(0);
+        loop.advance(Duration.ofMillis(500));
+
+        assertThat(cluster.connects).isEmpty();
     }
 
     @Test
