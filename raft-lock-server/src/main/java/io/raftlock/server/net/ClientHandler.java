@@ -14,13 +14,11 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.ConnectionLog;
+import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
@@ -157,14 +155,7 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
 
         @Override
         public Runnable schedule(Runnable task, long delayMillis) {
-            try {
-                Future<?> timer =
-                        channel.eventLoop().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
-                return () -> timer.cancel(false);
-            } catch (RejectedExecutionException stopped) {
-                // The event loop has stopped and closed its connections, so the task is not needed.
-                return () -> {};
-            }
+            return Sockets.schedule(channel, task, delayMillis);
         }
 
         @Override

@@ -21,6 +21,8 @@ import java.net.SocketOption;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -112,5 +114,17 @@ public final class Sockets {
             throw new IOException(result.cause().getMessage(), result.cause());
         }
         return result.channel();
+    }
+
+    /** Runs the task on the channel's event loop after a delay. The result cancels the task. */
+    public static Runnable schedule(Channel channel, Runnable task, long delayMillis) {
+        try {
+            ScheduledFuture<?> timer =
+                    channel.eventLoop().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+            return () -> timer.cancel(false);
+        } catch (RejectedExecutionException stopped) {
+            // The event loop has stopped and closed its connections, so the task is not needed.
+            return () -> {};
+        }
     }
 }

@@ -16,9 +16,6 @@ import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -80,14 +77,7 @@ final class RelayConnection extends SimpleChannelInboundHandler<Frame> implement
 
     @Override
     public Runnable schedule(Runnable task, long delayMillis) {
-        try {
-            Future<?> timer =
-                    channel.eventLoop().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
-            return () -> timer.cancel(false);
-        } catch (RejectedExecutionException stopped) {
-            // The event loop has stopped and closed the connection, so the task is not needed.
-            return () -> {};
-        }
+        return Sockets.schedule(channel, task, delayMillis);
     }
 
     @Override
