@@ -631,7 +631,8 @@ public final class RaftLockClient implements AutoCloseable {
          */
         public RaftLockClient build() {
             validateSettings();
-            return build(Platform.real(tls == null ? null : tls.open()));
+            List<String> addresses = endpoints.stream().map(Address::toString).toList();
+            return build(Platform.real(tls == null ? null : tls.open(addresses)));
         }
 
         /** Builds a client on the given platform, which tests simulate. */

@@ -31,10 +31,11 @@ import java.util.stream.Stream;
  * {@code TlsOptions.defaults().authority(Path.of("ca.pem"))}.
  *
  * <p>The certificate of each node must be valid for the host in the address at which clients
- * connect to that node. Files that change are reloaded while the client runs.
+ * connect to that node, or for the {@linkplain #serverName server name}. Files that change are
+ * reloaded while the client runs.
  */
 public final class TlsOptions {
-    private static final TlsOptions DEFAULTS = new TlsOptions(null, null, null, new char[0]);
+    private static final TlsOptions DEFAULTS = new TlsOptions(null, null, null, new char[0], null);
 
     private final @Nullable Source<List<X509Certificate>> authorities;
     private final @Nullable Source<Identity> identity;
@@ -43,6 +44,7 @@ public final class TlsOptions {
     private final @Nullable Path store;
 
     private final char[] password;
+    private final @Nullable String serverName;
 
     /**
      * Where a setting comes from.
@@ -55,11 +57,13 @@ public final class TlsOptions {
             @Nullable Source<List<X509Certificate>> authorities,
             @Nullable Source<Identity> identity,
             @Nullable Path store,
-            char[] password) {
+            char[] password,
+            @Nullable String serverName) {
         this.authorities = authorities;
         this.identity = identity;
         this.store = store;
         this.password = password;
+        this.serverName = serverName;
     }
 
     /**
@@ -101,7 +105,7 @@ public final class TlsOptions {
     }
 
     private TlsOptions withAuthorities(Source<List<X509Certificate>> source) {
-        return new TlsOptions(source, identity, store, password);
+        return new TlsOptions(source, identity, store, password, serverName);
     }
 
     /**
@@ -133,7 +137,7 @@ public final class TlsOptions {
     }
 
     private TlsOptions withIdentity(Source<Identity> source) {
-        return new TlsOptions(authorities, source, store, password);
+        return new TlsOptions(authorities, source, store, password, serverName);
     }
 
     /**
@@ -148,15 +152,31 @@ public final class TlsOptions {
                 authorities,
                 identity,
                 Objects.requireNonNull(file, "file"),
-                Objects.requireNonNull(password, "password").clone());
+                Objects.requireNonNull(password, "password").clone(),
+                serverName);
+    }
+
+    /**
+     * Verifies the certificates at the client's endpoints against this name instead of their host,
+     * and sends it as the TLS server name (SNI). Use it when an endpoint is a tunnel or a
+     * port-forward, such as {@code localhost:7401}. Other addresses, which the client learns from
+     * the nodes, are still verified against their own hosts.
+     *
+     * @param name a host name or IP address in the certificate of the node behind each endpoint
+     * @throws IllegalArgumentException if it is neither a host name nor an IP address
+     */
+    public TlsOptions serverName(String name) {
+        TlsClient.requireServerName(Objects.requireNonNull(name, "name"));
+        return new TlsOptions(authorities, identity, store, password, name);
     }
 
     /**
      * Reads the files and calls the suppliers.
      *
+     * @param endpoints the addresses to which the server name applies
      * @throws IllegalArgumentException if a file or a supplied value cannot be used
      */
-    Reloaded<TlsClient> open() {
+    Reloaded<TlsClient> open(List<String> endpoints) {
         List<Path> files = new ArrayList<>();
         List<Supplier<?>> suppliers = new ArrayList<>();
         for (Source<?> source :
@@ -169,7 +189,10 @@ public final class TlsOptions {
         if (store != null) {
             files.add(store);
         }
-        return Reloaded.of(files, suppliers, this::read);
+        return Reloaded.of(
+                files,
+                suppliers,
+                () -> serverName == null ? read() : read().withServerName(serverName, endpoints));
     }
 
     private TlsClient read() {

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.ImmediateExecutor;
+import io.raftlock.client.TlsOptions;
 import io.raftlock.server.Patience;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.PeerTrust;
@@ -17,6 +18,7 @@ import io.raftlock.tls.TlsClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -61,7 +63,52 @@ class HostVerificationTest {
                 .hasMessageContaining("untrusted CA");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "n1.example, LocalHost:1, localhost",
+        "n_1, 127.0.0.1:1, 127.0.0.1",
+        "10.0.0.1, [::1]:1, ::1",
+        "fd00::1, a_b:1, a_b"
+    })
+    void anEndpointIsVerifiedAgainstTheServerName(String name, String endpoint, String host)
+            throws IOException {
+        TlsClient client = trusting().withServerName(name, List.of(endpoint));
+
+        assertThat(shakeHands(authority, name, client, host)).isTrue();
+        assertThatThrownBy(() -> shakeHands(authority, host, client, host))
+                .hasMessageContaining("not for " + name);
+        assertThatThrownBy(
+                        () -> shakeHands(TrialAuthority.create(earlier, later), name, client, host))
+                .hasMessageContaining("untrusted CA");
+    }
+
+    @Test
+    void otherAddressesAreVerifiedAgainstTheirOwnHost() throws IOException {
+        TlsClient client = trusting().withServerName("n1", List.of("localhost:1", "n2:2"));
+
+        assertThat(shakeHands(authority, "n2", client, "n2")).isTrue();
+        assertThatThrownBy(() -> shakeHands(authority, "n1", client, "n2"))
+                .hasMessageContaining("has a certificate for n1, not for n2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " ", "*", "*.example", "n1:7401", "n1,n2", "https://n1", "a..b"})
+    void aServerNameMustBeAHost(String name) {
+        assertThatThrownBy(() -> TlsOptions.defaults().serverName(name))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("expected a host name or an IP address without a port");
+    }
+
+    private TlsClient trusting() {
+        return new TlsClient(PeerTrust.of(authority.own().chain()), null);
+    }
+
     private boolean shakeHands(TrialAuthority issuer, String name, String host) throws IOException {
+        return shakeHands(issuer, name, trusting(), host);
+    }
+
+    private boolean shakeHands(TrialAuthority issuer, String name, TlsClient caller, String host)
+            throws IOException {
         Identity node = issuer.node("n1", List.of(name), earlier, later);
         EmbeddedChannel server =
                 new EmbeddedChannel(
@@ -70,13 +117,12 @@ class HostVerificationTest {
                                 .build()
                                 .newHandler(ByteBufAllocator.DEFAULT));
         SslHandler tls =
-                new TlsClient(PeerTrust.of(authority.own().chain()), null)
-                        .handler(
-                                ByteBufAllocator.DEFAULT,
-                                host,
-                                1,
-                                ImmediateExecutor.INSTANCE,
-                                Patience.LONG);
+                caller.handler(
+                        ByteBufAllocator.DEFAULT,
+                        host,
+                        1,
+                        ImmediateExecutor.INSTANCE,
+                        Patience.LONG);
         EmbeddedChannel client = new EmbeddedChannel(tls);
         deliver(client, server);
         deliver(server, client);
