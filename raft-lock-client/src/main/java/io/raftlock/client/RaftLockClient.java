@@ -258,10 +258,13 @@ public final class RaftLockClient implements AutoCloseable {
 
     /**
      * Checks that the cluster has a leader and a majority now, for example in a readiness probe.
-     * Opens no session and changes nothing. Not interruptible; the interrupt flag stays set.
+     * Opens no session, needs no right and changes nothing. Not interruptible; the interrupt flag
+     * stays set.
      *
      * @param timeout must be positive; two seconds cover most leader changes
      * @return the response time, including the search for the leader if the client had none
+     * @throws LockRefusedException with {@link RefusalCode#DENIED} if the cluster has users, and
+     *     the credentials are wrong or missing
      * @throws ClusterUnavailableException if there is no response in time
      * @throws IllegalArgumentException if the timeout is zero or negative
      * @throws IllegalStateException if the client is closed

@@ -24,6 +24,11 @@ final class Inspections {
     /** The first protocol version whose clients are told when each wait began. */
     private static final int WAIT_TIMES_VERSION = 3;
 
+    /** The last protocol version whose clients ping by describing {@link #PING_LOCK}. */
+    private static final int LAST_PING_LOCK_VERSION = 5;
+
+    private static final LockName PING_LOCK = new LockName("ping");
+
     private final ReplicatedLog log;
     private final NodeClock clock;
     private final Permissions permissions;
@@ -132,6 +137,7 @@ final class Inspections {
         private final User user;
         private final long clockMillis = clock.clusterMillis();
         private final boolean showsWaitTimes;
+        private final boolean pingsWithLock;
 
         private View(ClientConnection connection, User user, Request request) {
             caller = connection.caller();
@@ -141,6 +147,7 @@ final class Inspections {
             showsWaitTimes =
                     connection.version() >= WAIT_TIMES_VERSION
                             && request instanceof Request.Inspection;
+            pingsWithLock = connection.version() <= LAST_PING_LOCK_VERSION;
         }
 
         Response user() {
@@ -148,6 +155,12 @@ final class Inspections {
         }
 
         Response holder(LockName lock) {
+            if (pingsWithLock
+                    && lock.equals(PING_LOCK)
+                    && !user.may(Right.Action.INSPECT, lock.value())) {
+                // A ping needs no right. The answer is constant, so it reveals nothing.
+                return new Response.LockFree();
+            }
             return describe(lock, description -> description.holder(lock));
         }
 

@@ -104,6 +104,24 @@ class AccessControlTest {
     }
 
     @Test
+    void thePingOfAnOlderClientNeedsNoRightAndRevealsNothing() {
+        Request ping = new Request.Describe(new LockName("ping"));
+        TestClient ops = connect(OPS);
+        ops.send(0, 50, acquire(leader.open(ops).session(), 1, "ping"));
+        assertThat(ops.push()).isInstanceOf(Response.Granted.class);
+        assertThat(ops.ask(ping)).isInstanceOf(Response.LockHeld.class);
+
+        try (LogLines audit = new LogLines("io.raftlock.audit")) {
+            assertThat(leader.connect(5, BILLING).ask(ping)).isEqualTo(new Response.LockFree());
+            assertThat(audit.lines()).isEmpty();
+        }
+        assertDenied(
+                leader.connect(5).ask(ping),
+                "the cluster requires authentication: give the client credentials");
+        assertDenied(leader.connect(6, BILLING).ask(ping), "\"billing\" may not inspect \"ping\"");
+    }
+
+    @Test
     void aCertificateStandsForTheUserOfItsNameAndASecretGoesFirst() {
         assertThat(caller("billing", null).authenticate(access()).name()).isEqualTo("billing");
         assertThat(caller("billing", OPS).authenticate(access()).name()).isEqualTo("ops");

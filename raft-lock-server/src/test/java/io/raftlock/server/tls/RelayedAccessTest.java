@@ -169,6 +169,20 @@ class RelayedAccessTest {
     }
 
     @Test
+    void aPingNeedsCredentialsButNoRight() {
+        try (LogLines audit = new LogLines("io.raftlock.audit")) {
+            assertThat(withSecret(BILLING_SECRET).ping(Patience.LONG)).isPositive();
+            assertThat(withCertificate("shipping").ping(Patience.LONG)).isPositive();
+            assertThat(audit.lines()).isEmpty();
+        }
+        assertThatThrownBy(() -> withSecret("wrong").ping(Patience.LONG))
+                .hasMessageStartingWith(
+                        "the cluster refused the ping: DENIED authentication failed");
+        assertThatThrownBy(() -> withCertificate("stranger").ping(Patience.LONG))
+                .hasMessageContaining("is not a user of the cluster");
+    }
+
+    @Test
     void aWrongSecretIsRefused() {
         assertThatThrownBy(() -> withSecret("wrong").lock("billing/own").acquire())
                 .hasMessageContaining("authentication failed");

@@ -79,7 +79,8 @@ class LimitReachedTest extends SimulatedClient {
         cluster.elect(0);
         loop.advance(Duration.ofSeconds(30));
 
-        assertThat(cluster.count(Request.Describe.class)).isPositive();
+        assertThat(cluster.count(Request.DescribeCaller.class)).isPositive();
+        assertThat(cluster.count(Request.Describe.class)).as("requests that need a right").isZero();
         assertThat(cluster.connections()).isZero();
     }
 

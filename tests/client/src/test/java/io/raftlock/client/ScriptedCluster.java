@@ -142,7 +142,7 @@ final class ScriptedCluster implements Transport, Scheduler {
             if (!deposed) {
                 return notLeader();
             }
-            return request instanceof Request.Describe
+            return request instanceof Request.Describe || request instanceof Request.DescribeCaller
                     ? new Response.NotLeader("")
                     : new Response.Unknown("no majority answered");
         }

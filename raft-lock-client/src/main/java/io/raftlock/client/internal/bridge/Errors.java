@@ -61,6 +61,15 @@ public final class Errors {
                                 .formatted(name, FailureText.of(refused) + advice(refused)));
     }
 
+    public static LockRefusedException refusedPing(Response.Refused refused) {
+        return ApiAccess.get()
+                .refused(
+                        codeOf(refused.code()),
+                        "the cluster refused the ping: "
+                                + FailureText.of(refused)
+                                + advice(refused));
+    }
+
     /** Returns the exception for an acquire that the cluster has refused. */
     public static RuntimeException refusal(LockRequest lock, Response.Refused refused) {
         LockMode mode = lock.mode();

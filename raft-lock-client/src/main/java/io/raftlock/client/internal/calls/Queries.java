@@ -82,9 +82,9 @@ public final class Queries {
     /** Returns how long the cluster takes to answer a query. Not interruptible. */
     public Duration ping(Duration timeout) {
         long start = loop.nanoTime();
-        DescribeCalls.DescribeCall<LockInfo> call =
+        DescribeCalls.DescribeCall<Response> call =
                 DescribeCalls.ping(CallPromise.forThisThread(loop));
-        Optional<LockInfo> unused = await(call, () -> router.keeper().describe(call), timeout);
+        Optional<Response> unused = await(call, () -> router.keeper().describe(call), timeout);
         return Duration.ofNanos(loop.nanoTime() - start);
     }
 

@@ -25,6 +25,9 @@ import java.util.random.RandomGenerator;
  * them again.
  */
 public final class LeaderLink {
+    /** A request that needs no session or right, and that only a leader with a majority answers. */
+    public static final Request PING = new Request.DescribeCaller("");
+
     private static final ClientLog LOG = new ClientLog(LeaderLink.class);
 
     /** The longest pause between two moves for silence, in keep-alive periods. */

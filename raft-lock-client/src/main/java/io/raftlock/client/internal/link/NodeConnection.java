@@ -220,7 +220,7 @@ final class NodeConnection implements Transport.Listener {
     }
 
     private void send(Purpose purpose, Request original, LeaderLink.ResponseHandler handler) {
-        Request request = OlderNodes.withoutHints(conversation, original);
+        Request request = OlderNodes.adapt(conversation, original);
         long now = alarm.nowNanos();
         if (!conversation.understands(request)) {
             context.loop().execute(() -> handler.answered(Conversation.TOO_OLD, now));
@@ -255,7 +255,7 @@ final class NodeConnection implements Transport.Listener {
             pingedNanos = alarm.nowNanos();
             send(
                     Purpose.PING,
-                    hasRoutes ? new Request.StandBy() : OlderNodes.ping(conversation),
+                    hasRoutes ? new Request.StandBy() : LeaderLink.PING,
                     (response, sentNanos) -> {});
         }
     }

@@ -13,17 +13,19 @@ import java.util.List;
 final class OlderNodes {
     private OlderNodes() {}
 
-    /** Returns a request that needs no session or right, and that only a leader answers. */
-    static Request ping(Conversation<?> node) {
-        Request ping = new Request.DescribeCaller("");
-        return node.understands(ping) ? ping : new Request.Describe(new LockName("ping"));
+    /** Returns the closest request that the node understands, or else the request itself. */
+    static Request adapt(Conversation<?> node, Request request) {
+        // The first version has no users, so describing a lock needs no right there.
+        return request instanceof Request.DescribeCaller && !node.understands(request)
+                ? new Request.Describe(new LockName("ping"))
+                : withoutHints(node, request);
     }
 
     /**
      * Removes advisory information that the node is too old to understand: that a session is being
      * given up rather than closed normally, and which acquire encloses this one.
      */
-    static Request withoutHints(Conversation<?> node, Request request) {
+    private static Request withoutHints(Conversation<?> node, Request request) {
         if (node.version() >= Request.Kind.GIVE_UP_SESSION.version()) {
             return request;
         }
@@ -34,14 +36,17 @@ final class OlderNodes {
     }
 
     /**
-     * Returns the frame for a request. Keep-alives and lock queries also ask for the member list.
-     * The first version of the protocol has no optional fields, so its nodes grant locks uncached.
+     * Returns the frame for a request. Keep-alives, pings and lock queries also ask for the member
+     * list. The first version of the protocol has no optional fields, so its nodes grant locks
+     * uncached.
      */
     static RequestFrame frame(
             Conversation<?> node, long callId, Request request, long membersVersion) {
         int group = ProtocolLimits.DEFAULT_GROUP;
         if (node.version() > ProtocolLimits.VERSION) {
-            return request instanceof Request.KeepAlive || request instanceof Request.Describe
+            return request instanceof Request.KeepAlive
+                            || request instanceof Request.Describe
+                            || request instanceof Request.DescribeCaller
                     ? new RequestFrame(group, callId, request, membersVersion, 0)
                     : new RequestFrame(group, callId, request);
         }

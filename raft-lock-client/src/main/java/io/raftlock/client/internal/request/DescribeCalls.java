@@ -29,8 +29,6 @@ import java.util.function.Function;
 public final class DescribeCalls {
     private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final LockName PING_LOCK_NAME = new LockName("ping");
-
     private final Loop loop;
     private final LeaderLink link;
     private final Set<DescribeCall<?>> openQueries = new LinkedHashSet<>();
@@ -43,11 +41,12 @@ public final class DescribeCalls {
     /**
      * One query about a lock.
      *
+     * @param name null for a ping
      * @param reader extracts the result from a response, or returns null for a response of another
      *     type
      */
     public record DescribeCall<T>(
-            LockName name,
+            @Nullable LockName name,
             Request request,
             Function<Response, @Nullable T> reader,
             CallPromise<Optional<T>> promise) {
@@ -65,6 +64,14 @@ public final class DescribeCalls {
             T result = reader.apply(response);
             return result != null && promise.complete(Optional.of(result));
         }
+
+        void fail(Response.Refused refused) {
+            promise.fail(
+                    () ->
+                            name == null
+                                    ? Errors.refusedPing(refused)
+                                    : Errors.refusal(name, refused));
+        }
     }
 
     /** Returns a query for the lock's holder. */
@@ -81,8 +88,16 @@ public final class DescribeCalls {
     }
 
     /** Returns a query that only checks that there is a leader with a majority. */
-    public static DescribeCall<LockInfo> ping(CallPromise<Optional<LockInfo>> promise) {
-        return holder(PING_LOCK_NAME, promise);
+    public static DescribeCall<Response> ping(CallPromise<Optional<Response>> promise) {
+        // A node of the first protocol version answers with the state of a lock.
+        return new DescribeCall<>(
+                null,
+                LeaderLink.PING,
+                response ->
+                        response instanceof Response.Users || response instanceof Response.LockHeld
+                                ? response
+                                : null,
+                promise);
     }
 
     /** Returns a query for the lock's holders and waiters. */
@@ -139,7 +154,7 @@ public final class DescribeCalls {
     public void refused(Response.Refused refused) {
         List<DescribeCall<?>> failedQueries = List.copyOf(openQueries);
         openQueries.clear();
-        failedQueries.forEach(call -> call.promise.fail(() -> Errors.refusal(call.name, refused)));
+        failedQueries.forEach(call -> call.fail(refused));
     }
 
     /** Fails all open queries because the client is closed. */
@@ -165,7 +180,7 @@ public final class DescribeCalls {
         } else if (response instanceof Response.Refused refused
                 && refused.code() != ErrorCode.BUSY) {
             openQueries.remove(call);
-            call.promise.fail(() -> Errors.refusal(call.name, refused));
+            call.fail(refused);
         } else {
             Loop.Timer unused = loop.schedule(() -> sendAgain(call), RETRY_PAUSE_NANOS);
         }
