@@ -180,26 +180,34 @@ class DeletedFilesTest {
                             admin.out().lines().findFirst().orElseThrow());
             Path wrong = Files.writeString(folder.resolve("wrong.secret"), "not-the-secret-of-ops");
             assertThat(admin.run("users", "grant", "ops", "administer")).as(admin.err()).isZero();
+            CapturedProgram adding = CapturedProgram.operating(cluster);
+            assertThat(adding.run("users", "add", "billing")).isZero();
+            Path billingSecret = Files.writeString(folder.resolve("billing.secret"), adding.out());
             delete(cluster, 0, "");
             awaitLoss(cluster, 0);
 
             CapturedProgram intruder = new CapturedProgram();
-            CompletableFuture<Integer> refused = backUpAsOps(intruder, cluster, wrong);
+            CompletableFuture<Integer> refused = backUpAs("ops", intruder, cluster, wrong);
+            CapturedProgram billing = new CapturedProgram();
+            CompletableFuture<Integer> denied =
+                    backUpAs("billing", billing, cluster, billingSecret);
             CapturedProgram ops = new CapturedProgram();
-            assertThat(backUpAsOps(ops, cluster, secret).join()).as(ops.err()).isZero();
+            assertThat(backUpAs("ops", ops, cluster, secret).join()).as(ops.err()).isZero();
             assertThat(refused.join()).isEqualTo(ExitCode.CANNOT_START);
-            assertThat(intruder.err()).contains("may not administer");
+            assertThat(intruder.err()).contains("authentication failed for the user \"ops\"");
+            assertThat(denied.join()).isEqualTo(ExitCode.CANNOT_START);
+            assertThat(billing.err()).contains("\"billing\" may not administer");
         }
     }
 
-    private static CompletableFuture<Integer> backUpAsOps(
-            CapturedProgram program, LocalCluster cluster, Path secret) {
+    private static CompletableFuture<Integer> backUpAs(
+            String user, CapturedProgram program, LocalCluster cluster, Path secret) {
         return program.with("RAFT_LOCK_ENDPOINTS", cluster.clientAddress(0))
                 .start(
                         "backup",
                         secret + ".backup",
                         "--user",
-                        "ops",
+                        user,
                         "--secret-file",
                         secret.toString());
     }

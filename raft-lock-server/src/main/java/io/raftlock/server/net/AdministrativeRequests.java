@@ -161,6 +161,8 @@ final class AdministrativeRequests {
                 && !isRescue) {
             // Only the leader is sure to have the current rights.
             connection.send(callId, answers.notLeader());
+        } else if (reliesOnCredentials && permissions.isUnknown(caller)) {
+            connection.send(callId, permissions.denied(caller, caller.authenticationFailure()));
         } else {
             connection.send(
                     callId,

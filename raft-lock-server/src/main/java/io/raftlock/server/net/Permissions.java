@@ -66,6 +66,11 @@ final class Permissions {
         return user != null && user.may(action, lock);
     }
 
+    /** Whether the caller is no user, by the users that this node knows. */
+    boolean isUnknown(Caller caller) {
+        return log.permits(state -> caller.authenticate(state.access()) == null);
+    }
+
     /** Audits a command that the state machine has denied, and returns the refusal to send. */
     Response denied(Caller caller, Command.Numbered command) {
         String user = log.read(state -> state.userOf(command.request().session()));
