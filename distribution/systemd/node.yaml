@@ -13,7 +13,8 @@ client-address: 0.0.0.0:7401
 admin-address: 127.0.0.1:7501
 api-address: 127.0.0.1:7601
 
-# The node does not start until you add these. Only node-id differs between the nodes.
+# "raft-lock init" writes a complete file with TLS: see docs/operate/production.md.
+# Otherwise, the node does not start until you add these. Only node-id differs between nodes.
 #node-id: n1
 #admin-secret:
 #members:

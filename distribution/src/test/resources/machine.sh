@@ -54,14 +54,16 @@ addresses_of() {
     printf "RAFT_LOCK_%s_ADDRESS=127.0.0.1$1:%s\n" RAFT 7101 CLIENT 7401 ADMIN 7501 API 7601
 }
 
-# Starts the unit here, and on the two other machines.
+# Starts the unit here, and on the two other machines, whose files "init" has written to prod.
 systemctl() {
     [[ $* == "enable --now raft-lock" ]]
     command systemctl --root / enable raft-lock
     addresses_of 1 >>/etc/default/raft-lock
     run_unit > >(tee /run/n1.log) 2>&1 &
     for n in 2 3; do
+        install -m 640 -g raft-lock prod/nodes/lock$n.example.org/tls/n$n.* /etc/raft-lock/tls
         # shellcheck disable=SC2046
-        run_unit RAFT_LOCK_NODE_ID=n$n RAFT_LOCK_DATA_DIR=/var/lib/raft-lock/n$n $(addresses_of $n) &
+        run_unit RAFT_LOCK_NODE_ID=n$n RAFT_LOCK_DATA_DIR=/var/lib/raft-lock/n$n $(addresses_of $n) \
+            RAFT_LOCK_TLS_CERTIFICATE=/etc/raft-lock/tls/n$n.pem RAFT_LOCK_TLS_KEY=/etc/raft-lock/tls/n$n.key &
     done
 }

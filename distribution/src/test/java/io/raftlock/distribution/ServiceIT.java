@@ -1,10 +1,6 @@
 package io.raftlock.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import io.raftlock.harness.host.Programs;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -13,18 +9,12 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * Installs the service as docs/operate/install.md says, on a machine that is thrown away: see
  * machine.sh.
  */
 class ServiceIT {
-    private static final List<String> NAMESPACES =
-            List.of("unshare", "--mount", "--net", "--pid", "--mount-proc", "--kill-child");
-    private static final String MACHINE =
-            ". '%s'%n".formatted(Path.of("src/test/resources/machine.sh").toAbsolutePath());
-
     /** The machine's Java need not be from a package. */
     private static final String INSTALL =
             "dpkg --force-depends --no-triggers -i '%s'%n"
@@ -38,19 +28,8 @@ class ServiceIT {
     }
 
     private static String onMachine(String script) {
-        Unpacked.assumeInstalled("unshare", "setpriv", "systemd-analyze");
-        assumeFalse(Files.exists(Path.of("/etc/raft-lock")), "raft-lock is installed here");
-        Programs.Result trial =
-                archive.attempt(
-                        NAMESPACES,
-                        MACHINE + "setpriv --reuid 65534 sh -c 'test -x \"$JAVA_HOME/bin/java\"'");
-        assumeTrue(
-                trial.exitCode() == 0,
-                "needs root, overlays, and a Java for all users: " + trial.output());
-        Programs.Result result =
-                archive.attempt(NAMESPACES, MACHINE + "set -x; umask 027\n" + script);
-        assertThat(result.exitCode()).as(result.output()).isZero();
-        return result.output();
+        Unpacked.assumeInstalled("systemd-analyze");
+        return Machine.run(archive, "umask 027\n" + script);
     }
 
     @Test
@@ -59,7 +38,10 @@ class ServiceIT {
         String output =
                 onMachine(
                         INSTALL
-                                + "secret=long-enough\n"
+                                + """
+                raft-lock init prod lock{1,2,3}.example.org
+                cp -r prod/nodes/lock1.example.org node
+                """
                                 + Section.of("docs/operate/install.md", "As a service").script()
                                 + """
                 timeout 60 sh -c 'until grep "the log level is debug" /run/n1.log; do sleep 0.2; done'
@@ -74,12 +56,13 @@ class ServiceIT {
                 as_service='setpriv --reuid raft-lock --regid raft-lock --clear-groups'
                 raft-lock backup /var/lib/raft-lock/backup
                 $as_service test -r /var/lib/raft-lock/backup
+                grep -x 'bootstrap: false' /etc/raft-lock/node.yaml
                 for _ in create renew; do
-                    raft-lock certs --out /etc/raft-lock/tls n1=lock1.example.org
-                    $as_service cat /etc/raft-lock/tls/{ca.pem,n1.pem,n1.key} >/dev/null
-                    $as_service test ! -r /etc/raft-lock/tls/ca.key
+                    raft-lock certs --out /etc/raft-lock/new n1=lock1.example.org
+                    $as_service cat /etc/raft-lock/new/{ca.pem,n1.pem,n1.key} >/dev/null
+                    $as_service test ! -r /etc/raft-lock/new/ca.key
                 done
-                rm -r /etc/raft-lock/tls
+                rm -r /etc/raft-lock/{new,tls}
                 bash -c '. /usr/share/bash-completion/completions/raft-lock; complete -p raft-lock'
                 dpkg --no-triggers --purge raft-lock
                 find /etc /run /usr/bin /usr/share -maxdepth 4 -name 'raft-lock*' | diff /dev/null -

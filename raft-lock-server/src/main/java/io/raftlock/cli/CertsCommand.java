@@ -2,9 +2,7 @@ package io.raftlock.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import io.netty.util.NetUtil;
 import io.raftlock.server.ExitCode;
-import io.raftlock.server.config.HostPort;
 import io.raftlock.server.raft.storage.FileOwner;
 import io.raftlock.server.tls.TrialAuthority;
 import io.raftlock.tls.Identity;
@@ -23,34 +21,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
-/** Creates a CA, and node and client certificates, for trying out TLS. */
+/** Issues and renews the certificates of nodes and clients. */
 @Command(
         name = "certs",
         description = {
-            "Creates certificates for evaluation: a CA, unless the directory already has one, and a certificate and key for each node and client.",
+            "Issues or renews a certificate and key for each node and client. Signs with the CA of --ca-cert, or else with that in the directory, which it creates if there is none.",
             "Anyone who has ca.key can issue more certificates."
         },
         mixinStandardHelpOptions = true,
         footer = "  raft-lock certs --out tls n1=host1 n2=host2 n3=host3 --client billing")
 final class CertsCommand implements Callable<Integer> {
-    private static final int MAX_DAYS = 3_650;
-
     /** The user that the systemd service runs as. */
     private static final String SERVICE_USER = "raft-lock";
 
-    /** How far certificates are backdated, because other machines' clocks may be behind. */
-    private static final Duration BACKDATE = Duration.ofHours(1);
-
     private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
-    private static final Pattern DOTTED_NUMBERS = Pattern.compile("[0-9]+[.][0-9.]*");
 
     private final ObjectNode jsonResult = JsonText.object();
 
@@ -76,11 +67,7 @@ final class CertsCommand implements Callable<Integer> {
             description = "Name of a client. Can be repeated.")
     private List<String> clients = List.of();
 
-    @Option(
-            names = "--days",
-            paramLabel = "N",
-            description = "How many days the certificates are valid (default: ${DEFAULT-VALUE}).")
-    private int days = 365;
+    @Mixin private CertificateOptions certificates = new CertificateOptions();
 
     @Override
     public Integer call() {
@@ -89,15 +76,13 @@ final class CertsCommand implements Callable<Integer> {
         nodes.values().forEach(CertsCommand::parseHosts);
         clients.forEach(CertsCommand::requireFileName);
         clients.forEach(this::requireNotANode);
-        if (days < 1 || days > MAX_DAYS) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "found %d days, expected 1 to %d".formatted(days, MAX_DAYS));
-        }
+        Optional<TrialAuthority> existing = certificates.existingAuthority();
         try {
             createDirectory(directory.toAbsolutePath());
             jsonResult.putArray("files");
-            issueCertificates(directory);
+            issueCertificates(
+                    directory,
+                    existing.isPresent() ? existing.get() : loadOrCreateAuthority(directory));
             output.printIfJson(jsonResult);
         } catch (IOException failure) {
             throw new CommandException(
@@ -127,54 +112,29 @@ final class CertsCommand implements Callable<Integer> {
 
     private static List<String> parseHosts(String text) {
         List<String> hosts = List.of(text.split(",", -1));
-        for (String host : hosts) {
-            if (host.contains(":") && !NetUtil.isValidIpV6Address(host)) {
-                throw new CommandException(
-                        ExitCode.CANNOT_START,
-                        "found host \"%s\", expected a host name or an IP address without a port"
-                                .formatted(host));
-            }
-            if (DOTTED_NUMBERS.matcher(host).matches() && !NetUtil.isValidIpV4Address(host)) {
-                throw new CommandException(
-                        ExitCode.CANNOT_START,
-                        "found host \"%s\", expected an IP address of four numbers from 0 to 255"
-                                .formatted(host));
-            }
-            try {
-                HostPort unused = new HostPort(host.contains(":") ? "[" + host + "]" : host, 1);
-            } catch (IllegalArgumentException invalid) {
-                throw new CommandException(
-                        ExitCode.CANNOT_START, String.valueOf(invalid.getMessage()));
-            }
-        }
+        hosts.forEach(host -> CertificateOptions.requireHost(host, 1));
         return hosts;
     }
 
-    private void issueCertificates(Path directory) throws IOException {
-        Instant now = Instant.now();
-        Instant notBefore = now.minus(BACKDATE);
-        Instant notAfter = now.plus(Duration.ofDays(days));
-        TrialAuthority authority =
-                loadOrCreateAuthority(directory, notBefore, now.plus(Duration.ofDays(MAX_DAYS)));
+    private void issueCertificates(Path directory, TrialAuthority authority) throws IOException {
         for (Map.Entry<String, String> node : nodes.entrySet()) {
             String id = node.getKey();
             write(
                     directory,
                     id,
-                    authority.node(id, parseHosts(node.getValue()), notBefore, notAfter));
+                    certificates.issueForNode(authority, id, parseHosts(node.getValue())));
         }
         for (String client : clients) {
-            write(directory, client, authority.client(client, notBefore, notAfter));
+            write(directory, client, certificates.issueForClient(authority, client));
         }
     }
 
-    private TrialAuthority loadOrCreateAuthority(
-            Path directory, Instant notBefore, Instant notAfter) throws IOException {
+    private TrialAuthority loadOrCreateAuthority(Path directory) throws IOException {
         Path certificate = directory.resolve("ca.pem");
         Path key = directory.resolve("ca.key");
         if (Files.exists(certificate)) {
             try {
-                return new TrialAuthority(Identity.read(certificate, key));
+                return TrialAuthority.read(certificate, key);
             } catch (IllegalArgumentException unusable) {
                 throw new CommandException(
                         ExitCode.CANNOT_START,
@@ -182,7 +142,7 @@ final class CertsCommand implements Callable<Integer> {
                                 .formatted(unusable.getMessage()));
             }
         }
-        TrialAuthority newAuthority = TrialAuthority.create(notBefore, notAfter);
+        TrialAuthority newAuthority = certificates.newAuthority(TrialAuthority.COMMON_NAME);
         Identity caIdentity = newAuthority.own();
         write(directory, "ca", caIdentity);
         return newAuthority;

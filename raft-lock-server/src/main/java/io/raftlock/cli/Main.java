@@ -50,6 +50,7 @@ public final class Main {
     /** The subcommands, in the order in which the help lists them. */
     private static final List<Class<?>> COMMANDS =
             List.of(
+                    InitCommand.class,
                     ServerCommand.class,
                     StatusCommand.class,
                     CheckCommand.class,

@@ -57,12 +57,7 @@ public record ServerConfig(
     public ServerConfig {
         members = List.copyOf(members);
         apiHosts = List.copyOf(apiHosts);
-        if (!CLUSTER.matcher(cluster).matches()) {
-            throw new ConfigException(
-                    "cluster",
-                    "found \"%s\", expected a letter and then letters, digits, - or _ (at most 64)"
-                            .formatted(cluster));
-        }
+        requireClusterName(cluster);
         checkMembership(nodeId, members);
         int raftPort = memberOf(nodeId, members).raft().port();
         if (raftAddress.port() != raftPort) {
@@ -248,7 +243,31 @@ public record ServerConfig(
 
     /** Returns a line for each setting that is allowed but probably a mistake. */
     public List<String> warnings() {
-        int count = members.size();
+        return warningsAbout(members.size());
+    }
+
+    /**
+     * Checks what all nodes of a new cluster share. Internal, not public API.
+     *
+     * @return its {@linkplain #warnings warnings}
+     * @throws ConfigException if the name or the members are invalid
+     */
+    public static List<String> checkNewCluster(String cluster, List<Member> members) {
+        requireClusterName(cluster);
+        checkMembers(members);
+        return warningsAbout(members.size());
+    }
+
+    private static void requireClusterName(String cluster) {
+        if (!CLUSTER.matcher(cluster).matches()) {
+            throw new ConfigException(
+                    "cluster",
+                    "found \"%s\", expected a letter and then letters, digits, - or _ (at most 64)"
+                            .formatted(cluster));
+        }
+    }
+
+    private static List<String> warningsAbout(int count) {
         if (count == 1) {
             return List.of(
                     "a cluster of 1 member is down whenever its node is, and loses everything with"

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 
 /** Encodes the subset of ASN.1 DER that certificates need. */
 final class Der {
@@ -13,6 +14,7 @@ final class Der {
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;
     private static final int OCTET_STRING = 0x04;
+    private static final int NULL = 0x05;
     private static final int OBJECT_IDENTIFIER = 0x06;
     private static final int UTC_TIME = 0x17;
     private static final int GENERALIZED_TIME = 0x18;
@@ -46,6 +48,10 @@ final class Der {
 
     static byte[] booleanTrue() {
         return encode(BOOLEAN, new byte[] {(byte) 0xFF});
+    }
+
+    static byte[] nullValue() {
+        return encode(NULL);
     }
 
     static byte[] integer(BigInteger number) {
@@ -87,6 +93,12 @@ final class Der {
             out.write(number & 0x7F);
         }
         return encode(OBJECT_IDENTIFIER, out.toByteArray());
+    }
+
+    /** Returns an encoded value without its tag and length. */
+    static byte[] content(byte[] value) {
+        int lengthBytes = value[1] < 0 ? value[1] & 0x7F : 0;
+        return Arrays.copyOfRange(value, 2 + lengthBytes, value.length);
     }
 
     private static byte[] encode(int tag, byte[]... parts) {

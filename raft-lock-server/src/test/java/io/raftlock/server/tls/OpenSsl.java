@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Makes keys and certificates in a folder with OpenSSL 3. Skips the test if that is missing. */
-record OpenSsl(Path folder) {
-    OpenSsl {
+public record OpenSsl(Path folder) {
+    public OpenSsl {
         assumeTrue(
                 Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
                                 .anyMatch(each -> Files.isExecutable(Path.of(each, "openssl")))
@@ -24,13 +24,13 @@ record OpenSsl(Path folder) {
     }
 
     /** Runs a shell script in the folder. */
-    void run(String script) {
+    public void run(String script) {
         Programs.check(
                 Patience.LONG, List.of("sh", "-ec", "cd \"$0\"; " + script, folder.toString()), "");
     }
 
     /** Has {@code ca.key} sign {@code NAME.pem} for the key in {@code NAME.key}. */
-    void sign(String name, String subject, String... extensions) {
+    public void sign(String name, String subject, String... extensions) {
         run(
                 """
                 printf '%3$s\\n' >%1$s.ext
