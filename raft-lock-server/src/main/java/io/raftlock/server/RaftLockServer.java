@@ -24,6 +24,7 @@ import io.raftlock.server.net.StateLimit;
 import io.raftlock.server.raft.EntryObserver;
 import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.group.RaftGroup;
 import io.raftlock.server.redis.RedisListener;
 import io.raftlock.server.session.NodeClock;
@@ -56,6 +57,11 @@ public final class RaftLockServer implements AutoCloseable {
 
     /** The Raft log's share of the ten-second shutdown budget. */
     private static final Duration LOG_STOP_TIMEOUT = Duration.ofSeconds(4);
+
+    private static final Duration STEP_DOWN_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Redisson asks a Sentinel every second, and connects to the new master before it leaves. */
+    private static final Duration DEPARTURE_TIMEOUT = Duration.ofSeconds(3);
 
     private final ServerConfig config;
     private final NodeConfig nodeConfig;
@@ -346,10 +352,21 @@ public final class RaftLockServer implements AutoCloseable {
         stop(
                 () -> {
                     if (redis != null) {
+                        letClientsLeave(redis);
                         redis.drainAndClose();
                     }
                     group.stop(LOG_STOP_TIMEOUT);
                 });
+    }
+
+    /**
+     * Transfers leadership, and keeps serving the Redis port for a moment. Clients that follow the
+     * Sentinels then leave between two commands, whereas closing the port could cut one off.
+     */
+    private void letClientsLeave(RedisListener port) {
+        if (port.hasLockClients() && group.stepDown(STEP_DOWN_TIMEOUT)) {
+            Polling.until(() -> !port.hasLockClients(), Polling.deadlineIn(DEPARTURE_TIMEOUT));
+        }
     }
 
     /**

@@ -35,6 +35,9 @@ final class Commands {
         /** Called when the leader first accepts this connection's caller. */
         void onAuthenticated();
 
+        /** Called when the connection first sends a transaction to the leader. */
+        void onUsedKeys();
+
         /** Called when the connection subscribes to a channel. */
         void onSubscribed();
 
@@ -55,6 +58,7 @@ final class Commands {
     private boolean hasQuit;
     private boolean isInputClosed;
     private boolean isAuthenticated;
+    private boolean hasUsedKeys;
     private @Nullable QueuedAcquire latestAcquire;
 
     Commands(Shared shared, long id, String host, Events events) {
@@ -247,6 +251,10 @@ final class Commands {
     }
 
     private CompletableFuture<Reply> send(Plan plan, long arrivalNanos) {
+        if (!hasUsedKeys) {
+            hasUsedKeys = true;
+            events.onUsedKeys();
+        }
         KeyTransaction transaction = plan.transaction();
         CompletableFuture<KeyResult> result =
                 CountedCall.changesCount(transaction)

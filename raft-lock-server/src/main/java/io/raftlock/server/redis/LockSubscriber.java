@@ -94,8 +94,12 @@ final class LockSubscriber {
             }
             replies.add(push("subscribe", channel, new Reply.Int(byChannel.size())));
         }
-        // The lock may have become free while the client was reconnecting.
-        requested.forEach(channel -> replies.add(wakeUp(channel)));
+        for (String channel : requested) {
+            Subscription subscription = byChannel.get(channel);
+            if (subscription != null && channels.wakesOnSubscribing(subscription)) {
+                replies.add(wakeUp(channel));
+            }
+        }
         events.onSubscribed();
         return new Reply.Several(replies);
     }

@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -44,6 +45,10 @@ final class OpenConnections {
     private final Map<RedisConnection, Long> openedAtNanos = new LinkedHashMap<>();
 
     private final Set<RedisConnection> subscribers = new LinkedHashSet<>();
+
+    /** The connections that have worked with keys. Any thread may read it. */
+    private final Set<RedisConnection> lockClients = ConcurrentHashMap.newKeySet();
+
     private long lastTickNanos;
     private long previousTickNanos;
     private long leaderSeenNanos;
@@ -96,7 +101,18 @@ final class OpenConnections {
                 && subscribers.size() <= maxProtectedSubscribers;
     }
 
+    void addLockClient(RedisConnection connection) {
+        if (openedAtNanos.containsKey(connection)) {
+            lockClients.add(connection);
+        }
+    }
+
+    boolean hasLockClients() {
+        return !lockClients.isEmpty();
+    }
+
     void remove(RedisConnection connection) {
+        lockClients.remove(connection);
         openedAtNanos.remove(connection);
         subscribers.remove(connection);
     }

@@ -89,7 +89,7 @@ public final class RedisListener implements AutoCloseable {
                                 config.members().size() - 1,
                                 new Master(node, connector, ownAddress),
                                 new OtherSentinels(node, connector)),
-                        new LockChannels(node, connector, loop),
+                        new LockChannels(node, upstreams, connector, loop),
                         nodeConfig.get(ConfigKeys.REDIS_DATABASES));
         openConnections =
                 new OpenConnections(
@@ -172,6 +172,14 @@ public final class RedisListener implements AutoCloseable {
             }
 
             @Override
+            public void onUsedKeys() {
+                RedisConnection connection = channel.pipeline().get(RedisConnection.class);
+                if (connection != null) {
+                    openConnections.addLockClient(connection);
+                }
+            }
+
+            @Override
             public void onWakeUp(Reply message) {
                 RedisConnection connection = channel.pipeline().get(RedisConnection.class);
                 if (connection != null) {
@@ -186,6 +194,11 @@ public final class RedisListener implements AutoCloseable {
                 }
             }
         };
+    }
+
+    /** Whether a connection that has worked with keys is open. Any thread may call this. */
+    public boolean hasLockClients() {
+        return openConnections.hasLockClients();
     }
 
     /**

@@ -349,6 +349,13 @@ public final class RaftGroup implements ReplicatedLog {
 
     // -- stop
 
+    /** Transfers leadership ahead of {@link #stop}. Returns whether this node has given it away. */
+    public boolean stepDown(Duration limit) {
+        return isLeading()
+                && !members.others().isEmpty()
+                && leadership.transferBeforeStop(Polling.deadlineIn(limit));
+    }
+
     /**
      * Stops gracefully: refuses new commands, waits for those under way, transfers leadership and
      * shuts down. Returns when the data directory is unlocked, or gives up somewhat after {@code

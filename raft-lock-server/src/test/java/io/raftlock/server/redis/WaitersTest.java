@@ -1,0 +1,98 @@
+package io.raftlock.server.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
+import io.raftlock.server.LocalCluster;
+import io.raftlock.server.Patience;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A subscriber is woken when a try can succeed, and is left alone when it would only fail. */
+@Tag("slow")
+class WaitersTest {
+    @AutoClose private LocalCluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws IOException {
+        cluster = LocalCluster.in(folder).nodes(3).withRedisPort().start();
+    }
+
+    private static String channel(String key) {
+        return "redisson_lock__channel:{" + key + "}";
+    }
+
+    private static List<String> wakeUp(String key) {
+        return List.of("$message", "$" + channel(key), "$0");
+    }
+
+    private static void subscribe(RespClient waiter, String key) throws IOException {
+        assertThat(waiter.call("SUBSCRIBE", channel(key))).asString().startsWith("[$subscribe");
+    }
+
+    @Test
+    void onlyAWaiterWhoseLockIsNotAKeyGetsReminders() throws IOException {
+        try (RespClient holder = RespClient.to(cluster, cluster.leader());
+                RespClient waiter = RespClient.to(cluster, cluster.leader());
+                RaftLockClient java = cluster.client("java")) {
+            assertThat(holder.run("SET key v NX PX 600000")).isEqualTo("+OK");
+            java.lock("java").lock();
+            for (String name : List.of("key", "java")) {
+                subscribe(waiter, name);
+                assertThat(waiter.read()).as("on subscribing").isEqualTo(wakeUp(name));
+            }
+
+            // Reminders come in the order of the subscriptions.
+            assertThat(List.of(waiter.read(), waiter.read())).containsOnly(wakeUp("java"));
+        }
+    }
+
+    @Test
+    void nobodyIsWokenWithoutALeader() throws IOException {
+        int survivor = cluster.leader();
+        List.of(cluster.follower(1), cluster.follower(2)).forEach(cluster::abort);
+        Await.until(
+                "it has stepped down",
+                Patience.LONG,
+                () -> cluster.health(survivor).contains("no leader"));
+
+        try (RespClient waiter = RespClient.to(cluster, survivor)) {
+            subscribe(waiter, "free");
+
+            // The node closes the connection after 3 s, which is after the first reminder was due.
+            assertThatExceptionOfType(EOFException.class).isThrownBy(waiter::read);
+        }
+    }
+
+    @Test
+    void aLeaderThatStopsServesItsClientsUntilTheyHaveMoved() throws IOException {
+        int leader = cluster.leader();
+        String master = "SENTINEL GET-MASTER-ADDR-BY-NAME " + cluster.config(leader).cluster();
+        CompletableFuture<Void> stopped;
+        try (RespClient client = RespClient.to(cluster, leader)) {
+            assertThat(client.run("SET job v NX PX 600000")).isEqualTo("+OK");
+            Object before = client.run(master);
+
+            stopped = CompletableFuture.runAsync(() -> cluster.stop(leader));
+
+            // Ends with the connection, at the latest.
+            while (client.run(master).equals(before)) {
+                assertThat(client.run("EXISTS job")).isEqualTo(1L);
+            }
+            assertThat(client.run("DEL job")).isEqualTo(1L);
+        }
+        stopped.join();
+    }
+}
