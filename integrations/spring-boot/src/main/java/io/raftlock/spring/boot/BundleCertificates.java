@@ -37,19 +37,18 @@ final class BundleCertificates {
     }
 
     /**
-     * Returns options that follow the bundle.
+     * Returns a copy of the options that follows the bundle.
      *
      * @throws InvalidSecurityException if it does not exist or cannot be used
      */
-    static TlsOptions options(String name, @Nullable SslBundles bundles) {
+    static TlsOptions addTo(TlsOptions base, String name, @Nullable SslBundles bundles) {
         try {
             if (bundles == null) {
                 throw new NoSuchSslBundleException(name, "the application has no SSL bundles");
             }
             BundleCertificates current = new BundleCertificates(name, bundles.getBundle(name));
             bundles.addBundleUpdateHandler(name, current::update);
-            TlsOptions options =
-                    TlsOptions.defaults().authorities(() -> current.contents().authorities());
+            TlsOptions options = base.authorities(() -> current.contents().authorities());
             return current.contents().key() == null ? options : options.keyEntry(current::key);
         } catch (NoSuchSslBundleException missing) {
             throw new InvalidSecurityException(

@@ -21,6 +21,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.core.io.ResourceLoader;
 
 /** The client and the support for {@link Locked}, unless the starter is turned off. */
 @Configuration(proxyBeanMethods = false)
@@ -40,11 +41,15 @@ class ClientConfiguration {
     RaftLockClient raftLockClient(
             RaftLockProperties properties,
             Environment environment,
+            ResourceLoader resources,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<RaftLockClientBuilderCustomizer> customizers) {
         RaftLockClient.Builder builder = RaftLockClient.builder();
         properties.applyTo(
-                builder, environment.getProperty("spring.application.name", ""), bundles);
+                builder,
+                environment.getProperty("spring.application.name", ""),
+                bundles,
+                resources);
         customizers.orderedStream().forEach(each -> each.customize(builder));
         try {
             RaftLockClient client = builder.build();

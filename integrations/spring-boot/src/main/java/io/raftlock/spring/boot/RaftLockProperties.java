@@ -11,9 +11,9 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.io.ResourceLoader;
 import org.springframework.util.StringUtils;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -98,9 +98,11 @@ record RaftLockProperties(
     }
 
     /**
-     * Settings of TLS. Files that change are reloaded.
+     * Settings of TLS. A file is a path, or a "file:" or "classpath:" location. Files that change
+     * are reloaded.
      *
-     * @param enabled Whether to use TLS. Default: true if a bundle or one of the files is set.
+     * @param enabled Whether to use TLS. Default: true if a bundle, a file or the server name is
+     *     set.
      * @param bundle Name of an SSL bundle with the CA certificates to trust, a key with its
      *     certificate, or both.
      * @param authority PEM file with the CA certificates to trust. Default: those in the bundle or
@@ -110,6 +112,8 @@ record RaftLockProperties(
      * @param key PEM file with the private key of the certificate.
      * @param store PKCS 12 file with CA certificates, a key with its certificate, or both.
      * @param storePassword Password of the store.
+     * @param serverName Name to verify in the certificates of the endpoints instead of their host,
+     *     for example behind a tunnel.
      */
     record Tls(
             @Nullable Boolean enabled,
@@ -118,35 +122,56 @@ record RaftLockProperties(
             @Nullable String certificate,
             @Nullable String key,
             @Nullable String store,
-            @Nullable String storePassword) {
+            @Nullable String storePassword,
+            @Nullable String serverName) {
+
+        Tls {
+            bundle = unsetIfBlank(bundle);
+            authority = unsetIfBlank(authority);
+            certificate = unsetIfBlank(certificate);
+            key = unsetIfBlank(key);
+            store = unsetIfBlank(store);
+            serverName = unsetIfBlank(serverName);
+        }
 
         List<String> files() {
             return Stream.of(authority, certificate, key, store).filter(Objects::nonNull).toList();
         }
 
         boolean isUsed() {
-            return enabled == null ? StringUtils.hasText(bundle) || !files().isEmpty() : enabled;
+            return enabled == null
+                    ? bundle != null || serverName != null || !files().isEmpty()
+                    : enabled;
         }
 
-        TlsOptions options(ObjectProvider<SslBundles> bundles) {
-            TlsOptions options =
-                    bundle == null || bundle.isBlank()
-                            ? TlsOptions.defaults()
-                            : BundleCertificates.options(bundle, bundles.getIfAvailable());
+        TlsOptions options(ObjectProvider<SslBundles> bundles, CertificateLocations locations) {
+            // Each source of certificates overrides those before it.
+            TlsOptions options = TlsOptions.defaults();
+            if (store != null) {
+                char[] password = Objects.requireNonNullElse(storePassword, "").toCharArray();
+                options = locations.withStore(options, store, password);
+            }
+            if (bundle != null) {
+                options = BundleCertificates.addTo(options, bundle, bundles.getIfAvailable());
+            }
             if (authority != null) {
-                options = options.authority(Path.of(authority));
+                options = locations.withAuthority(options, authority);
             }
             if (certificate != null || key != null) {
                 options =
-                        options.certificate(
-                                Path.of(required("tls.certificate", certificate, "tls.key")),
-                                Path.of(required("tls.key", key, "tls.certificate")));
+                        locations.withCertificate(
+                                options,
+                                required("tls.certificate", certificate, "tls.key"),
+                                required("tls.key", key, "tls.certificate"));
             }
-            return store == null
-                    ? options
-                    : options.store(
-                            Path.of(store),
-                            Objects.requireNonNullElse(storePassword, "").toCharArray());
+            if (serverName == null) {
+                return options;
+            }
+            try {
+                return options.serverName(serverName);
+            } catch (IllegalArgumentException refused) {
+                throw invalid("tls.server-name", serverName, String.valueOf(refused.getMessage()));
+            }
         }
 
         /** Leaves out the password. */
@@ -163,6 +188,11 @@ record RaftLockProperties(
      * @param secret Secret of the user, as printed by "raft-lock users add".
      */
     record Login(@Nullable String user, @Nullable String secret) {
+
+        Login {
+            user = unsetIfBlank(user);
+            secret = unsetIfBlank(secret);
+        }
 
         void applyTo(RaftLockClient.Builder builder) {
             if (user != null || secret != null) {
@@ -189,7 +219,8 @@ record RaftLockProperties(
     void applyTo(
             RaftLockClient.Builder builder,
             String applicationName,
-            ObjectProvider<SslBundles> bundles) {
+            ObjectProvider<SslBundles> bundles,
+            ResourceLoader resources) {
         set("endpoints", endpoints, all -> builder.endpoints(all.toArray(String[]::new)));
         set("cluster", Objects.requireNonNullElse(cluster, ""), builder::cluster);
         set("session-ttl", sessionTtl, builder::sessionTtl);
@@ -200,13 +231,17 @@ record RaftLockProperties(
         localHandOff.applyTo(builder, cacheFor);
         builder.asyncRelease(asyncRelease);
         if (tls.isUsed()) {
-            builder.tls(tls.options(bundles));
+            builder.tls(tls.options(bundles, new CertificateLocations(resources)));
         }
         credentials.applyTo(builder);
     }
 
+    private static @Nullable String unsetIfBlank(@Nullable String value) {
+        return StringUtils.hasText(value) ? value : null;
+    }
+
     private static String required(String name, @Nullable String value, String neededBy) {
-        if (value == null || value.isBlank()) {
+        if (value == null) {
             throw new InvalidSecurityException(
                     "raft-lock.%s is set, but raft-lock.%s is not".formatted(neededBy, name), null);
         }

@@ -79,6 +79,25 @@ class RaftLockTestWiringTest {
     }
 
     @Nested
+    @Order(4)
+    @TestPropertySource(properties = "spring.config.import=classpath:production.properties")
+    class AnApplicationWithProductionSettings {
+        @Test
+        void needsNoneOfItsSecrets(@Autowired RaftLockClient own, RaftLockClient other) {
+            assertSameCluster(own, other);
+        }
+
+        @Nested
+        @TestPropertySource(properties = "raft-lock.credentials.secret=of-the-test")
+        class WithASecretOfTheTest {
+            @Test
+            void keepsItsUser(@Autowired RaftLockProperties properties) {
+                assertThat(properties.credentials().user()).isEqualTo("billing");
+            }
+        }
+    }
+
+    @Nested
     @Order(2)
     @TestPropertySource(properties = "raft-lock.endpoints=127.0.0.1:1")
     class APropertyOfTheTest {

@@ -2,15 +2,19 @@ package io.raftlock.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlock.client.LockException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.cluster.TlsCluster;
 import io.raftlock.harness.host.Await;
+import io.raftlock.tls.Identity;
+import io.raftlock.tls.PemFile;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.SslBundle;
@@ -20,8 +24,17 @@ import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
+import java.io.ByteArrayOutputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.time.Duration;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 
 /** A program whose cluster has TLS and users. */
 class SecuredClusterTest {
@@ -74,6 +87,139 @@ class SecuredClusterTest {
                         context ->
                                 assertThatThrownBy(() -> work(context))
                                         .hasMessageContaining("\"client\" may not acquire"));
+    }
+
+    private static void assertIsTheUserOfTheCertificate(ApplicationContextRunner application) {
+        application.run(
+                context ->
+                        assertThatThrownBy(() -> work(context))
+                                .hasMessageContaining("\"client\" may not acquire"));
+    }
+
+    private ApplicationContextRunner withPemFilesIn(String location) {
+        return runner.withPropertyValues(
+                "raft-lock.tls.authority=" + location + "ca.pem",
+                "raft-lock.tls.certificate=" + location + "client.pem",
+                "raft-lock.tls.key=" + location + "client.key");
+    }
+
+    @Test
+    void certificatesCanBeInAJar(@TempDir Path folder) throws Exception {
+        Path jar = folder.resolve("application.jar");
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
+            for (String name : List.of("ca.pem", "client.pem", "client.key")) {
+                out.putNextEntry(new JarEntry("tls/" + name));
+                Files.copy(CLUSTER.file(name), out);
+            }
+            out.putNextEntry(new JarEntry("tls/client.p12"));
+            out.write(store("changeit".toCharArray()));
+        }
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {jar.toUri().toURL()}, getClass().getClassLoader())) {
+            ApplicationContextRunner withPem =
+                    withPemFilesIn("classpath:tls/").withClassLoader(loader);
+            assertIsTheUserOfTheCertificate(withPem);
+            assertIsTheUserOfTheCertificate(
+                    withPem.withPropertyValues("raft-lock.tls.key=" + CLUSTER.file("client.key")));
+            assertStartFails(
+                    withPem.withPropertyValues("raft-lock.tls.authority=classpath:tls/client.key"),
+                    "raft-lock.tls: classpath:tls/client.key cannot be used");
+
+            ApplicationContextRunner withStore =
+                    runner.withClassLoader(loader)
+                            .withPropertyValues(
+                                    "raft-lock.tls.authority=",
+                                    "raft-lock.tls.store=classpath:/tls/client.p12");
+            assertIsTheUserOfTheCertificate(
+                    withStore.withPropertyValues("raft-lock.tls.store-password=changeit"));
+            assertStartFails(withStore, "raft-lock.tls: classpath:/tls/client.p12 cannot be used");
+        }
+    }
+
+    private static byte[] store(char[] password) throws Exception {
+        Identity client = Identity.read(CLUSTER.file("client.pem"), CLUSTER.file("client.key"));
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry(
+                "key", client.key(), password, client.chain().toArray(Certificate[]::new));
+        store.setCertificateEntry("ca", new PemFile(CLUSTER.file("ca.pem")).certificates().get(0));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        store.store(bytes, password);
+        return bytes.toByteArray();
+    }
+
+    private static void assertStartFails(ApplicationContextRunner application, String message) {
+        application.run(context -> assertThat(context).getFailure().hasMessageContaining(message));
+    }
+
+    @Test
+    void aFileLocationIsReloaded(@TempDir Path folder) throws Exception {
+        Path authority = Files.copy(CLUSTER.file("client.pem"), folder.resolve("the ca.pem"));
+        withPemFilesIn("file:" + CLUSTER.file("ca.pem").getParent() + "/")
+                .withPropertyValues("raft-lock.tls.authority=" + authority.toUri())
+                .run(
+                        context -> {
+                            RaftLockClient client = context.getBean(RaftLockClient.class);
+                            assertThat(isServed(client)).isFalse();
+                            Files.write(authority, Files.readAllBytes(CLUSTER.file("ca.pem")));
+                            Await.until(
+                                    "the node is trusted",
+                                    Duration.ofMinutes(2),
+                                    () -> isServed(client));
+                        });
+    }
+
+    @Test
+    void aServerNameReplacesTheHostOfTheEndpoint() {
+        // The node's certificate has only its IP address.
+        String[] byAnotherName = {
+            "raft-lock.endpoints=" + CLUSTER.endpoints()[0].replace("127.0.0.1", "localhost"),
+            "raft-lock.tls.server-name=127.0.0.1",
+            "raft-lock.credentials.user=billing",
+            "raft-lock.credentials.secret=" + secret
+        };
+        for (ApplicationContextRunner application :
+                List.of(
+                        runner,
+                        withBundle().withPropertyValues(pem("truststore.certificate", "ca.pem")))) {
+            application
+                    .withPropertyValues(byAnotherName)
+                    .run(
+                            context -> {
+                                RaftLockClient client = context.getBean(RaftLockClient.class);
+                                assertThat(client.ping(Duration.ofMinutes(1))).isPositive();
+                            });
+            application
+                    .withPropertyValues("raft-lock.tls.server-name=another.example")
+                    .run(
+                            context -> {
+                                RaftLockClient client = context.getBean(RaftLockClient.class);
+                                Await.until(
+                                        "the certificate is rejected",
+                                        Duration.ofMinutes(2),
+                                        () ->
+                                                pingFailure(client)
+                                                        .contains("not for another.example"));
+                            });
+        }
+    }
+
+    private static String pingFailure(RaftLockClient client) {
+        return catchThrowable(() -> client.ping(Duration.ofSeconds(1))).getMessage();
+    }
+
+    @Test
+    void blankValuesCountAsUnset() {
+        runner.withPropertyValues(
+                        TestNode.property(),
+                        "raft-lock.tls.authority=",
+                        "raft-lock.tls.certificate=",
+                        "raft-lock.tls.key=",
+                        "raft-lock.tls.store=",
+                        "raft-lock.tls.server-name=",
+                        "raft-lock.credentials.user=",
+                        "raft-lock.credentials.secret=")
+                .run(context -> assertThat(work(context)).isTrue());
     }
 
     private static ApplicationContextRunner withBundle() {
