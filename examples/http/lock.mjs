@@ -2,9 +2,14 @@
 // Works under a lock, and survives the loss of a node. Copy the class RaftLock. It needs Node 18 and no packages.
 //
 //     RAFT_LOCK_URLS=http://127.0.0.1:7601,http://127.0.0.1:7602 ./lock.mjs nightly-report
+//
+// For a secure cluster, use https URLs, and set RAFT_LOCK_CA, RAFT_LOCK_USER and RAFT_LOCK_SECRET_FILE.
 import { randomBytes } from "node:crypto";
-import { existsSync, realpathSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import http from "node:http";
+import https from "node:https";
 import { basename } from "node:path";
+import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
@@ -29,17 +34,26 @@ export class RaftLock {
   #name;
   #waitMillis;
   #ttlMillis;
+  #auth;
+  #ca;
   #node = 0;
   #session;
   #holds = [];
   #expires = -Infinity;
   #ended = new AbortController();
 
-  constructor(urls, name, { waitMillis = Infinity, ttlMillis = 30_000 } = {}) {
+  /** `credentials` is `{ user, secret }`. `ca` has the certificates to trust, in PEM. */
+  constructor(urls, name, { waitMillis = Infinity, ttlMillis = 30_000, credentials, ca } = {}) {
+    // URLs appear in error messages.
+    if (urls.some((url) => url.includes("@"))) {
+      throw new TypeError("a URL must not contain credentials: pass the user and the secret separately");
+    }
     this.#urls = urls.map((url) => url.replace(/\/+$/, ""));
     this.#name = name;
     this.#waitMillis = waitMillis;
     this.#ttlMillis = ttlMillis;
+    this.#auth = credentials && `${credentials.user}:${credentials.secret}`;
+    this.#ca = ca;
   }
 
   /** Aborted when the lock can no longer be relied on, or has been released. */
@@ -145,27 +159,50 @@ export class RaftLock {
   /** No answer, or the error page of a proxy, counts as status 503. */
   async #send(url, fields) {
     try {
-      const response = await fetch(url, {
+      // Unlike fetch, these modules take a CA.
+      const { request } = new URL(url).protocol === "https:" ? https : http;
+      const options = {
         method: "POST",
         headers: { "Content-Type": "application/json" },
-        body: JSON.stringify(fields),
+        auth: this.#auth,
+        ca: this.#ca,
         signal: AbortSignal.timeout(RaftLock.TIMEOUT_MILLIS),
+      };
+      const response = await new Promise((resolve, reject) => {
+        request(url, options, resolve).on("error", reject).end(JSON.stringify(fields));
       });
-      const body = await response.text();
-      if (!response.headers.get("Content-Type")?.startsWith("application/json")) {
-        throw new Error(`status ${response.status}`);
+      if (!response.headers["content-type"]?.startsWith("application/json")) {
+        response.destroy();
+        throw new Error(`status ${response.statusCode}`);
       }
-      return { status: response.status, answer: JSON.parse(body) };
+      return { status: response.statusCode, answer: await json(response) };
     } catch (error) {
-      return { status: 503, answer: { message: (error.cause ?? error).message } };
+      return { status: 503, answer: { message: (error.cause ?? error).message || error.code } };
     }
   }
+}
+
+/** Returns the text of the file that the variable names, or undefined if it is not set. */
+function readFileIn(variable) {
+  try {
+    return process.env[variable] ? readFileSync(process.env[variable], "utf8") : undefined;
+  } catch {
+    // The value may be the secret itself.
+    throw new Error(`${variable} must name a readable file`);
+  }
+}
+
+function readCredentials() {
+  const user = process.env.RAFT_LOCK_USER?.trim();
+  if (!user !== !process.env.RAFT_LOCK_SECRET_FILE) throw new Error("set both RAFT_LOCK_USER and RAFT_LOCK_SECRET_FILE");
+  return user ? { user, secret: readFileIn("RAFT_LOCK_SECRET_FILE").trim() } : undefined;
 }
 
 async function main() {
   if (process.argv.length !== 3) throw new Error("usage: lock.mjs NAME");
   const urls = (process.env.RAFT_LOCK_URLS ?? "http://127.0.0.1:7601").split(",");
-  await new RaftLock(urls, process.argv[2], { waitMillis: 20_000 }).run(async (lock) => {
+  const options = { waitMillis: 20_000, credentials: readCredentials(), ca: readFileIn("RAFT_LOCK_CA") };
+  await new RaftLock(urls, process.argv[2], options).run(async (lock) => {
     for (const step of [1, 2, 3]) {
       lock.check();
       console.log(`step ${step} with token ${lock.token}`);

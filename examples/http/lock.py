@@ -5,15 +5,20 @@ Copy the class RaftLock. It needs only the standard library.
 
     export RAFT_LOCK_URLS=http://127.0.0.1:7601,http://127.0.0.1:7602
     ./lock.py nightly-report
+
+For a secure cluster, use https URLs, and set RAFT_LOCK_CA, RAFT_LOCK_USER and
+RAFT_LOCK_SECRET_FILE.
 """
 from __future__ import annotations
 
+import base64
 import contextlib
 import http.client
 import json
 import math
 import os
 import secrets
+import ssl
 import sys
 import threading
 import time
@@ -36,6 +41,7 @@ class RaftLock:
 
     Times are in seconds. If the lock can no longer be relied on, `on_lost` is
     called once, on another thread. Pass `token` to whatever the lock protects.
+    `credentials` are a user and its secret. `tls` says which CAs to trust.
     """
 
     # A wait keeps its place for 5 s: enough to get past one silent node.
@@ -44,11 +50,17 @@ class RaftLock:
 
     def __init__(self, urls: Sequence[str], name: str, *,
                  wait: float = math.inf, ttl: float = 30,
-                 on_lost: Callable[[], object] = lambda: None) -> None:
+                 on_lost: Callable[[], object] = lambda: None,
+                 credentials: tuple[str, str] | None = None,
+                 tls: ssl.SSLContext | None = None) -> None:
+        if any("@" in url for url in urls):  # URLs appear in error messages.
+            raise ValueError("a URL must not contain credentials: "
+                             "pass the user and the secret separately")
         self.token = 0
         self._urls = [url.rstrip("/") for url in urls]
         self._name, self._on_lost = name, on_lost
         self._wait, self._ttl = wait, ttl
+        self._credentials, self._tls = credentials, tls
         self._node = 0
         self._session = ""
         self._holds: list[str] = []
@@ -151,8 +163,13 @@ class RaftLock:
     def _send(self, url: str, fields: object) -> tuple[int, dict[str, Any]]:
         request = urllib.request.Request(url, json.dumps(fields).encode(),
                                          {"Content-Type": "application/json"})
+        if self._credentials:
+            pair = base64.b64encode(":".join(self._credentials).encode())
+            request.add_unredirected_header("Authorization",
+                                            f"Basic {pair.decode()}")
         try:
-            with urllib.request.urlopen(request, timeout=self.TIMEOUT) as ok:
+            with urllib.request.urlopen(request, timeout=self.TIMEOUT,
+                                        context=self._tls) as ok:
                 return ok.status, json.load(ok)
         except urllib.error.HTTPError as error:
             with error:
@@ -161,10 +178,33 @@ class RaftLock:
                 return error.code, json.load(error)
 
 
+def read_credentials() -> tuple[str, str] | None:
+    user = os.environ.get("RAFT_LOCK_USER", "").strip()
+    path = os.environ.get("RAFT_LOCK_SECRET_FILE")
+    if not user and not path:
+        return None
+    if not user or not path:
+        sys.exit("set both RAFT_LOCK_USER and RAFT_LOCK_SECRET_FILE")
+    try:
+        with open(path, encoding="utf-8-sig") as file:
+            return user, file.read().strip()
+    except (OSError, ValueError):  # The value may be the secret itself.
+        sys.exit("RAFT_LOCK_SECRET_FILE must name a readable file")
+
+
+def read_ca() -> ssl.SSLContext | None:
+    path = os.environ.get("RAFT_LOCK_CA")
+    try:
+        return ssl.create_default_context(cafile=path) if path else None
+    except OSError as error:
+        sys.exit(f"RAFT_LOCK_CA must name a readable PEM file: {error}")
+
+
 def main(name: str) -> None:
     urls = os.environ.get("RAFT_LOCK_URLS", "http://127.0.0.1:7601").split(",")
     lost = threading.Event()
-    with RaftLock(urls, name, wait=20, on_lost=lost.set) as lock:
+    with RaftLock(urls, name, wait=20, on_lost=lost.set,
+                  credentials=read_credentials(), tls=read_ca()) as lock:
         for step in 1, 2, 3:
             lock.check()
             print(f"step {step} with token {lock.token}", flush=True)
@@ -176,5 +216,5 @@ if __name__ == "__main__":
         sys.exit("usage: lock.py NAME")
     try:
         main(sys.argv[1])
-    except LockError as failure:
+    except (LockError, ValueError) as failure:
         sys.exit(str(failure))

@@ -2,14 +2,43 @@
 # Works under a lock. Needs curl 7.82 and jq.
 #
 #     RAFT_LOCK_URL=http://127.0.0.1:7601 ./lock.sh nightly-report
+#
+# For a secure cluster, use an https URL, and set RAFT_LOCK_CA, RAFT_LOCK_USER and RAFT_LOCK_SECRET_FILE.
 set -eu
 url=${RAFT_LOCK_URL:-http://127.0.0.1:7601}
 name=$(jq -n --arg name "${1:?name a lock}" '$name')
 
+fail() {
+    echo "$1" >&2
+    exit 1
+}
+
+login=
+if [ -n "${RAFT_LOCK_USER-}" ] && [ -n "${RAFT_LOCK_SECRET_FILE-}" ]; then
+    secret=$(cat -- "$RAFT_LOCK_SECRET_FILE" 2>/dev/null) || fail "RAFT_LOCK_SECRET_FILE must name a readable file"
+    login=$RAFT_LOCK_USER:$(printf %s "$secret" | tr -d '\r\n')
+elif [ -n "${RAFT_LOCK_USER-}${RAFT_LOCK_SECRET_FILE-}" ]; then
+    fail "set both RAFT_LOCK_USER and RAFT_LOCK_SECRET_FILE"
+fi
+
+# Prints an option for curl, unless its value is empty. As arguments, secrets would show in the process list.
+option() {
+    [ -z "$2" ] || printf '%s = "%s"\n' "$1" "$(printf %s "$2" | sed 's/[\\"]/\\&/g')"
+}
+
+send() {
+    {
+        option url "$url/v1/$1"
+        option json "$2"
+        option user "$login"
+        option cacert "${RAFT_LOCK_CA-}"
+    } | curl -sS --globoff --max-time 30 -w '%{http_code}' --config -
+}
+
 # Prints the answer, or fails with the cluster's message. Repeats what is not settled.
 post() {
     for _ in 1 2 3 4 5; do
-        reply=$(printf %s "$2" | curl -sS --max-time 30 -w '%{http_code}' --json @- "$url/v1/$1") || reply=000
+        reply=$(send "$1" "$2") || reply=000
         case $reply in
             *200) printf %s "${reply%???}" && return ;;
             *4??) break ;;
@@ -33,8 +62,7 @@ token=$(printf %s "$grant" | jq -r .token)
 for step in 1 2 3; do
     alive=$(post keep-alive "{\"session\": $session, \"holds\": [$hold]}")
     if [ "$(printf %s "$alive" | jq '.held[0].recalled')" != false ]; then
-        echo "the lock is lost" >&2
-        exit 1
+        fail "the lock is lost"
     fi
     echo "step $step with token $token"
     sleep 0.2
