@@ -1,4 +1,7 @@
-/** Redis programs: one through a failover of Redis and of raft-lock, and many that poll a key. */
+/**
+ * Redis programs on Redis and on raft-lock: their rates, their polling, and how they fare in
+ * faults.
+ */
 @NullMarked
 package io.raftlock.bench.redis;
 
