@@ -1,7 +1,7 @@
 // Sessions that wait for each other.
 
 import { plural } from './format.js';
-import { banner, lockLink, sessionLink } from './parts.js';
+import { banner, lockLink, sessionLink, withDistinctNames } from './parts.js';
 
 const CYCLES_NAMED = 3;
 const STEPS_NAMED = 6;
@@ -45,7 +45,7 @@ export function cycles(locks) {
 
 /** Returns a banner for each of the first cycles. */
 export function deadlocks({ locks }) {
-    const all = cycles(locks);
+    const all = cycles(withDistinctNames(locks));
     const unnamed = all.length - CYCLES_NAMED;
     return [
         all.slice(0, CYCLES_NAMED).map((cycle) => banner('bad', 'Possible deadlock.', described(cycle))),

@@ -7,7 +7,18 @@ import { byId } from './dom.js';
 import { drawing } from './drawing.js';
 import { count, duration, plural } from './format.js';
 import { LOCK_COLUMNS } from './locks.js';
-import { card, column, empty, foreign, lockAddress, note, process, sessionAddress, table } from './parts.js';
+import {
+    card,
+    column,
+    empty,
+    foreign,
+    lockAddress,
+    note,
+    process,
+    sessionAddress,
+    table,
+    withDistinctNames,
+} from './parts.js';
 
 const LOCKS_DRAWN = 30;
 const LEAVES_PER_LOCK = 4;
@@ -24,12 +35,13 @@ export const graph = {
         const partial =
             (!complete || locks.length > LOCKS_DRAWN) && note('More locks may have waiters: filter by name.');
         if (locks.length === 0) return card(null, empty('No lock with waiters was found.'), partial);
-        const trees = forest(cyclesFirst(locks).slice(0, LOCKS_DRAWN));
+        const named = withDistinctNames(locks);
+        const trees = forest(cyclesFirst(named).slice(0, LOCKS_DRAWN));
         return [
             card('Who is blocking whom', drawing(trees, byId('view').clientWidth - FRAME), partial),
             card(
                 'Locks with waiters',
-                table('Locks with waiters', locks, ({ name }) => name, [...LOCK_COLUMNS, column('In line', inLine)]),
+                table('Locks with waiters', named, ({ name }) => name, [...LOCK_COLUMNS, column('In line', inLine)]),
             ),
         ];
     },

@@ -3,7 +3,7 @@
 import { get } from './api.js';
 import { deadlocks } from './cycles.js';
 import { html } from './dom.js';
-import { NONE, capital, count, duration, latency, rounded, sentence } from './format.js';
+import { NONE, capital, count, duration, latency, plural, rounded, sentence } from './format.js';
 import { LOCK_COLUMNS } from './locks.js';
 import { badge, banner, card, column, empty, note, table, tiles } from './parts.js';
 import { plot } from './plot.js';
@@ -28,7 +28,7 @@ function frame(queues, { cluster, peers, samples, oldest }) {
     return [
         tiles({
             Leader: cluster.leader ?? 'None',
-            'Failure tolerance': `${cluster.failureTolerance} of ${cluster.configuredFailureTolerance}`,
+            'Failure tolerance': tolerance(cluster),
             Term: count(cluster.term),
             Sessions: last ? count(last.counts.sessions) : NONE,
             'Locks held': last ? withAge(last.counts.holds, oldest?.holdMillis) : NONE,
@@ -41,12 +41,35 @@ function frame(queues, { cluster, peers, samples, oldest }) {
             { class: 'columns' },
             plots(cluster).map((each) => plot(each, samples)),
         ),
+        follows(cluster) && card(null, pointerToLeader(cluster)),
     ];
 }
 
+const follows = ({ leader, node }) => Boolean(leader) && leader !== node;
+
+function tolerance({ failureTolerance: now, configuredFailureTolerance: normal }) {
+    return [plural(now, 'node'), note(now < normal ? `Normally ${normal}` : 'May fail')];
+}
+
+/**
+ * A node does not know the API addresses of the others. If each has its own host, and the browser
+ * has reached this one by that name, the leader presumably uses the same port.
+ */
+function pointerToLeader({ leader, node, members }) {
+    const hostOf = (id) => members.find((member) => member.id === id)?.client.replace(/:\d+$/, '').toLowerCase();
+    const host = hostOf(leader);
+    const isLinked = host && host !== hostOf(node) && location.hostname === hostOf(node);
+    const href = `${location.protocol}//${host}${location.port && `:${location.port}`}${location.pathname}`;
+    return empty(
+        `Only the leader, ${leader}, measures acquire, hold and commit times. `,
+        isLinked ? html('a', { href }, 'Open its console') : `Open its console${host ? ` on ${host}` : ''}`,
+        '.',
+    );
+}
+
 /** Only the leader measures ages. An age is 0 if all such locks are ignored. */
-function age(millis, { leader, node }) {
-    if (leader && leader !== node) return note(`Oldest: see ${leader}`);
+function age(millis, cluster) {
+    if (follows(cluster)) return note(`Oldest: see ${cluster.leader}`);
     return millis > 0 && note(`Oldest: ${duration(millis)}`);
 }
 
@@ -102,11 +125,9 @@ function members(cluster, peers) {
 }
 
 function plots(cluster) {
-    const idle = 'None in the last 15 minutes.';
-    const onLeader = cluster.leader === cluster.node ? idle : 'Only the leader measures this.';
-    const times = (title, kind, empty) => ({
+    const times = (title, kind) => ({
         title,
-        empty,
+        empty: 'None in the last 15 minutes.',
         format: latency,
         lines: { median: (sample) => sample[kind]?.p50, p99: (sample) => sample[kind]?.p99 },
     });
@@ -115,12 +136,13 @@ function plots(cluster) {
         format: rounded,
         lines: Object.fromEntries(names.map((name) => [name, (sample) => sample[kind][name]])),
     });
+    const onLeader = (title, kind) => !follows(cluster) && times(title, kind);
     return [
         amounts('Requests per second', 'perSecond', ['granted', 'queued', 'refused']),
-        times('Time to acquire', 'acquire', onLeader),
-        times('Time held', 'hold', onLeader),
+        onLeader('Time to acquire', 'acquire'),
+        onLeader('Time held', 'hold'),
         amounts('In use', 'counts', ['holds', 'waiters', 'sessions']),
-        times('Commit time', 'commit', onLeader),
-        times('Log sync time', 'sync', idle),
-    ];
+        onLeader('Commit time', 'commit'),
+        times('Log sync time', 'sync'),
+    ].filter(Boolean);
 }

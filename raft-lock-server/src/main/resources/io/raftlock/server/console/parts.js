@@ -31,6 +31,22 @@ export const sessionLink = ({ session, client: { name } }) =>
 
 export const process = ({ host, pid }) => (pid ? `${host}, pid ${pid}` : host);
 
+/** Returns the locks with a different name for each session. Instances of one application share theirs. */
+export function withDistinctNames(locks) {
+    const parties = locks.flatMap(({ holders, waiters }) => [...holders, ...waiters]).filter(({ session }) => session);
+    const sessions = [...new Map(parties.map((each) => [each.session, each])).values()];
+    const marks = [({ client }) => client.host, ({ client }) => `pid ${client.pid}`, ({ session }) => session];
+    const names = new Map();
+    for (const name of new Set(sessions.map(({ client }) => client.name))) {
+        const namesakes = sessions.filter(({ client }) => client.name === name);
+        const mark = marks.find((each) => new Set(namesakes.map(each)).size === namesakes.length);
+        if (namesakes.length > 1) namesakes.forEach((each) => names.set(each.session, `${name} (${mark(each)})`));
+    }
+    const renamed = (each) =>
+        names.has(each.session) ? { ...each, client: { ...each.client, name: names.get(each.session) } } : each;
+    return locks.map((lock) => ({ ...lock, holders: lock.holders.map(renamed), waiters: lock.waiters.map(renamed) }));
+}
+
 export const client = (who) => [foreign(who.name), note(foreign(process(who)))];
 
 export const party = (who) => (who.session ? client(who.client) : 'Reservation');

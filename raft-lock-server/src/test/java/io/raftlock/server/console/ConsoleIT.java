@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,6 +121,44 @@ class ConsoleIT {
         browser.await(".tiles", "Locks held1Oldest: see " + id(cluster.leader()));
         open(cluster.leader());
         browser.await(".tiles", "Locks held1Oldest: ", " sWaiters1Oldest: ", " sGrants");
+    }
+
+    @Test
+    void aFollowerPointsToTheLeaderInsteadOfShowingEmptyPlots() {
+        browser.await(".tiles", "Failure tolerance1 nodeMay fail");
+        browser.await("#view", "Only the leader, " + id(cluster.leader()) + ", measures");
+        assertThat(browser.texts(".plot h2"))
+                .containsExactly("Requests per second", "In use", "Log sync time");
+        // These nodes share a host, so their consoles have different ports.
+        assertThat(browser.texts("#view a[href^=http]")).isEmpty();
+
+        browser.answer(
+                "v1/cluster",
+                """
+                {"name": "c", "node": "a", "leader": "b", "term": 1, "warnings": [],
+                 "failureTolerance": 0, "configuredFailureTolerance": 0, "members": [
+                  {"id": "a", "state": "VOTER", "raft": "127.0.0.1:1", "client": "127.0.0.1:2"},
+                  {"id": "b", "state": "VOTER", "raft": "b.example:1", "client": "b.example:2"}]}
+                """);
+        int port = URI.create(cluster.url(cluster.follower(1))).getPort();
+        browser.await("a[href='http://b.example:%d/console/']".formatted(port), "Open its console");
+    }
+
+    @Test
+    void theGraphTellsInstancesApartAndFitsItsLabels() {
+        String name = "WAREHOUSE/MUMBAI/WWW/MOVEMENTS/2";
+        cluster.client("billing").lock(name).acquire();
+        CompletableFuture<LockGrant> unused = queue(cluster.client("billing"), name);
+        browser.go("graph", "Who is blocking whom");
+        assertThat(browser.texts(".drawing text:first-child"))
+                .hasSize(3)
+                .doesNotHaveDuplicates()
+                .contains(name);
+
+        browser.resize(PHONE, 900);
+        browser.await(".drawing text:first-child", "WARE", "…", "/2");
+        double box = browser.widths(".drawing rect").get(0);
+        assertThat(browser.widths(".drawing text")).allMatch(width -> width < box);
     }
 
     @Test
@@ -446,7 +485,7 @@ class ConsoleIT {
                 id(other) + " cannot reach " + id(follower),
                 "tolerance is 0 instead of 1");
         browser.await("tr[data-key=" + id(follower) + "]", "Unreachable");
-        browser.await(".tiles", "Failure tolerance0 of 1");
+        browser.await(".tiles", "Failure tolerance0 nodesNormally 1");
         open(leader);
         cluster.abort(other);
         browser.await("#health", "knows of no leader");
