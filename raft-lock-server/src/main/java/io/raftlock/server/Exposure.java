@@ -91,7 +91,7 @@ final class Exposure implements AutoCloseable {
 
     private static void logWarning(String exposure, String remedy) {
         LOG.warn(
-                "this node {}: {}, or set \"insecure: true\" if this is intended; from version 1.0 on, nodes will refuse to serve this way",
+                "this node {}: {}, or set \"insecure: true\" if this is intended",
                 exposure,
                 remedy);
     }

@@ -109,14 +109,15 @@ class ExposureTest {
     }
 
     @Test
-    void aStartWarnsOfBothAndOfWhatIsToCome() throws IOException {
+    void aStartWarnsOfBoth() throws IOException {
         try (LogLines log = new LogLines(Exposure.class);
                 Exposure exposure = new Exposure(config("0.0.0.0", ""), leader)) {
             exposure.warn();
 
             Await.until("both warnings", Patience.LONG, () -> log.lines().size() == 2);
             assertThat(log.lines().get(0))
-                    .contains("without TLS", "insecure: true", "from version 1.0 on");
+                    .contains("without TLS")
+                    .endsWith("set \"insecure: true\" if this is intended");
             assertThat(log.lines().get(1)).contains("has no users", "docs/operate/access.md");
         }
     }

@@ -62,7 +62,8 @@ class TableGuardTest {
         assertThat(refused.token()).isEqualTo(new FencingToken(10));
         assertThat(refused.highest()).isEqualTo(new FencingToken(20));
         assertThat(refused)
-                .hasMessageContaining("raft-lock recover")
+                .hasMessageContaining("docs/operate/runbook.md#guards-reject-every-token")
+                .hasMessageNotContaining("recover")
                 .hasMessageStartingWith(
                         "the token 10 is stale: a later holder of the lock has presented 20 for \"orders/42\"");
         check(LOCK, 20);
