@@ -162,7 +162,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
             }
         } catch (CertificateException rejection) {
             checkServerTrusted(chain, keyType); // Throws if the chain itself is invalid.
-            throw new CertificateException(
+            throw new WrongHostException(
                     "has a certificate for %s, not for %s"
                             .formatted(hosts(chain[0]), engine.getPeerHost()),
                     rejection);

@@ -21,12 +21,17 @@ public final class TlsFailure {
 
     /** Whether TLS is the cause of the failure. */
     public static boolean isCause(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SSLException || cause instanceof CertificateException) {
-                return true;
-            }
-        }
-        return false;
+        return hasCause(failure, SSLException.class) || isCertificateRejected(failure);
+    }
+
+    /** Whether this end has rejected the peer's certificate. */
+    public static boolean isCertificateRejected(Throwable failure) {
+        return hasCause(failure, CertificateException.class);
+    }
+
+    /** Whether the peer's certificate was rejected only because it is for another host. */
+    public static boolean isWrongHost(Throwable failure) {
+        return hasCause(failure, WrongHostException.class);
     }
 
     /**
@@ -35,8 +40,13 @@ public final class TlsFailure {
      * decrypting it fails.
      */
     public static boolean isClosed(Throwable failure) {
+        return hasCause(failure, ClosedChannelException.class)
+                || hasCause(failure, BadPaddingException.class);
+    }
+
+    private static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ClosedChannelException || cause instanceof BadPaddingException) {
+            if (type.isInstance(cause)) {
                 return true;
             }
         }

@@ -4,7 +4,6 @@ import io.raftlock.protocol.MembershipChange;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -17,9 +16,6 @@ final class ChangeOptions {
     @Mixin private Output output = new Output();
 
     @Mixin private @Nullable ConnectionOptions targets;
-
-    @ArgGroup(exclusive = false)
-    private @Nullable UserOptions user;
 
     @Option(
             names = "--wait",
@@ -39,9 +35,9 @@ final class ChangeOptions {
      */
     int run(Function<ReplicatedMembers, MembershipChange> change) throws InterruptedException {
         ConnectionOptions connectionOptions = Objects.requireNonNull(targets);
-        String secret = connectionOptions.adminSecret(user);
+        String secret = connectionOptions.adminSecret();
 
-        try (StatusProbe probe = new StatusProbe(connectionOptions.calls(user))) {
+        try (StatusProbe probe = new StatusProbe(connectionOptions.calls())) {
             MemberSearch.Result initialState =
                     new MemberSearch(probe).find(connectionOptions.resolve());
             ChangeGoal goal =

@@ -78,8 +78,13 @@ final class CheckCommand implements Callable<Integer> {
         List<Endpoint> endpoints = connectionOptions.resolve();
         ProgressLines progress = new ProgressLines(output.err(), PROGRESS_INTERVAL);
         long startNanos = System.nanoTime();
-        try (StatusProbe probe = new StatusProbe(connectionOptions.calls())) {
+        try (StatusProbe probe = new StatusProbe(connectionOptions.anonymousCalls())) {
             StatusReport previousReport = probe.ask(endpoints);
+            Optional<String> rejection = previousReport.rejectedCertificates();
+            if (rejection.isPresent() && !awaitsRestart) {
+                output.printIfJson(json(rejection));
+                throw new CommandException(ExitCode.NO_LEADER, rejection.get());
+            }
             if (awaitsRestart) {
                 return awaitRestart(probe.calls(), previousReport);
             }

@@ -8,7 +8,6 @@ import io.raftlock.server.config.HostPort;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
 
 import java.time.Duration;
@@ -22,9 +21,6 @@ final class ClusterOptions {
 
     @Mixin private @Nullable ConnectionOptions connectionOptions;
 
-    @ArgGroup(exclusive = false)
-    private @Nullable UserOptions user;
-
     ConnectionOptions connectionOptions() {
         return Objects.requireNonNull(connectionOptions);
     }
@@ -34,12 +30,12 @@ final class ClusterOptions {
      * Throws a {@link CommandException} if the secret is needed but not configured.
      */
     String adminSecret() {
-        return connectionOptions().adminSecret(user);
+        return connectionOptions().adminSecret();
     }
 
     /** Like {@link #adminSecret}, but returns an empty string if no secret is configured. */
     String adminSecretIfAny() {
-        return connectionOptions().adminSecretIfAny(user);
+        return connectionOptions().adminSecretIfAny();
     }
 
     /** Returns a new {@link LeaderCalls} for this cluster, which the caller must close. */
@@ -50,7 +46,7 @@ final class ClusterOptions {
 
     /** Returns a new {@link NodeCalls} with the credentials, which the caller must close. */
     NodeCalls openCalls() {
-        return connectionOptions().calls(user);
+        return connectionOptions().calls();
     }
 
     /** Returns a client builder configured with the endpoints, credentials and TLS options. */
@@ -61,13 +57,18 @@ final class ClusterOptions {
     }
 
     /**
-     * Reports a forgotten {@code --ca}, which would otherwise leave the client retrying until it
-     * times out.
+     * Reports a mistake in the TLS options, which would otherwise leave the client retrying until
+     * it times out.
      *
-     * @throws CommandException if the nodes require TLS, and the client does not use it
+     * @param unavailableCode the exit code if no node's certificate can be accepted
+     * @throws CommandException in that case, or if the nodes require TLS and the client does not
+     *     use it
      */
-    void checkEncryption(RaftLockClient client) {
+    void checkEncryption(RaftLockClient client, int unavailableCode) {
         if (connectionOptions().isEncrypted()) {
+            try (NodeCalls calls = connectionOptions().anonymousCalls()) {
+                RejectedCertificates.check(calls, addresses(), unavailableCode);
+            }
             return;
         }
         try {
@@ -75,7 +76,7 @@ final class ClusterOptions {
         } catch (LockException unanswered) {
             // The probe throws if TLS is required. Any other failure is ignored here: if it
             // persists, the caller's next request reports it.
-            try (StatusProbe probe = new StatusProbe(connectionOptions().calls())) {
+            try (StatusProbe probe = new StatusProbe(connectionOptions().anonymousCalls())) {
                 StatusReport unused = probe.ask(connectionOptions().resolve());
             }
         }
@@ -94,7 +95,7 @@ final class ClusterOptions {
                                 addresses().stream().map(HostPort::toString).toArray(String[]::new))
                         .cluster(connectionOptions().cluster());
         connectionOptions().timeout().ifPresent(builder::requestTimeout);
-        Login login = connectionOptions().login(user);
+        Login login = connectionOptions().login();
         return login == null
                 ? builder
                 : builder.credentials(new Credentials(login.user(), login.secret()));

@@ -31,6 +31,7 @@ import java.util.Optional;
 /** Options that select the nodes to contact and how to connect to them. */
 final class ConnectionOptions {
     static final String CA_VARIABLE = "RAFT_LOCK_CA";
+    private static final String SERVER_NAME_VARIABLE = "RAFT_LOCK_SERVER_NAME";
     private static final String CLUSTER_VARIABLE = "RAFT_LOCK_CLUSTER";
     private static final String CERT_VARIABLE = "RAFT_LOCK_CERT";
     private static final String KEY_VARIABLE = "RAFT_LOCK_KEY";
@@ -50,6 +51,14 @@ final class ConnectionOptions {
                     "Connect with TLS and trust the CAs in this PEM file. Default: RAFT_LOCK_CA,"
                             + " or else \"tls\" in the configuration.")
     private @Nullable Path caOption;
+
+    @Option(
+            names = "--server-name",
+            paramLabel = "NAME",
+            description =
+                    "Verify the endpoints' certificates against this name instead of their host,"
+                            + " as for a tunnel. Default: RAFT_LOCK_SERVER_NAME.")
+    private @Nullable String serverNameOption;
 
     @Option(
             names = "--cert",
@@ -79,6 +88,9 @@ final class ConnectionOptions {
             description =
                     "How long a node may take to connect, and to answer a request. Default: 2s for its status, otherwise up to 10s.")
     private @Nullable Duration timeout;
+
+    @ArgGroup(exclusive = false)
+    private @Nullable UserOptions user;
 
     ConnectionOptions(Map<String, String> environment) {
         this.environment = environment;
@@ -127,17 +139,19 @@ final class ConnectionOptions {
     /**
      * Returns the admin secret, or an empty string if a login or a certificate identifies the
      * caller as a user.
+     *
+     * @throws CommandException if neither the configuration nor the environment has the secret
      */
-    String adminSecret(@Nullable UserOptions user) {
-        return isAnonymous(user) ? adminSecret() : "";
+    String adminSecret() {
+        return isAnonymous() ? findAdminSecret().orElseThrow(this::noSecretError) : "";
     }
 
-    private boolean isAnonymous(@Nullable UserOptions user) {
-        return login(user) == null && certificate() == null;
+    private boolean isAnonymous() {
+        return login() == null && certificate() == null;
     }
 
     /** Returns the login to authenticate with, or null if there is none. */
-    @Nullable Login login(@Nullable UserOptions user) {
+    @Nullable Login login() {
         // An explicit --cert overrides a user set in the environment.
         if (login == null && (user != null || certificate == null)) {
             login = (user == null ? new UserOptions() : user).login(this::variable).orElse(null);
@@ -165,6 +179,11 @@ final class ConnectionOptions {
         return optionOrVariable(certificate, CERT_VARIABLE);
     }
 
+    private Optional<String> serverName() {
+        return Optional.ofNullable(serverNameOption)
+                .or(() -> variable(SERVER_NAME_VARIABLE).map(String::strip));
+    }
+
     /** Returns the name or id of the expected cluster, or an empty string for any. */
     String cluster() {
         if (cluster != null && cluster.isBlank()) {
@@ -189,13 +208,13 @@ final class ConnectionOptions {
     }
 
     /** Returns a new request sender without a login, for requests that need no rights. */
-    NodeCalls calls() {
+    NodeCalls anonymousCalls() {
         return callsAs(null);
     }
 
-    /** Returns a new request sender that authenticates as the given user. */
-    NodeCalls calls(@Nullable UserOptions user) {
-        return callsAs(login(user));
+    /** Returns a new request sender that authenticates as the user, if there is one. */
+    NodeCalls calls() {
+        return callsAs(login());
     }
 
     private NodeCalls callsAs(@Nullable Login caller) {
@@ -213,14 +232,24 @@ final class ConnectionOptions {
         Path caFile = caFile();
         Path certificateFile = certificate();
         try {
-            return new TlsClient(
-                    caFile == null
-                            ? PeerTrust.ofPlatform()
-                            : PeerTrust.of(new PemFile(caFile).certificates()),
-                    certificateFile == null ? null : Identity.read(certificateFile, requiredKey()));
+            TlsClient client =
+                    new TlsClient(
+                            caFile == null
+                                    ? PeerTrust.ofPlatform()
+                                    : PeerTrust.of(new PemFile(caFile).certificates()),
+                            certificateFile == null
+                                    ? null
+                                    : Identity.read(certificateFile, requiredKey()));
+            return serverName()
+                    .map(name -> client.withServerName(name, addresses()))
+                    .orElse(client);
         } catch (IllegalArgumentException invalid) {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(invalid.getMessage()));
         }
+    }
+
+    private List<String> addresses() {
+        return resolve().stream().map(endpoint -> endpoint.address().toString()).toList();
     }
 
     /** Returns the client's TLS options, or empty for plaintext. */
@@ -232,19 +261,42 @@ final class ConnectionOptions {
         Path certificateFile = certificate();
         TlsOptions options = TlsOptions.defaults();
         options = caFile == null ? options : options.authority(caFile);
+        options = serverName().map(options::serverName).orElse(options);
         return Optional.of(
                 certificateFile == null
                         ? options
                         : options.certificate(certificateFile, requiredKey()));
     }
 
+    /**
+     * Whether to connect with TLS.
+     *
+     * @throws CommandException if not, although there is a server name to verify
+     */
     boolean isEncrypted() {
-        return explicitCaFile() != null || certificate() != null || configuredTls().isPresent();
+        if (explicitCaFile() != null || certificate() != null || configuredTls().isPresent()) {
+            return true;
+        }
+        if (serverName().isPresent()) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "%s needs TLS: specify the cluster's CA certificate with --ca FILE or %s"
+                            .formatted(
+                                    serverNameOption == null
+                                            ? SERVER_NAME_VARIABLE
+                                            : "--server-name",
+                                    CA_VARIABLE));
+        }
+        return false;
     }
 
-    /** Whether to fall back to plaintext for nodes that do not use TLS yet. */
+    /**
+     * Whether to fall back to plaintext for nodes that do not use TLS yet. A server name rules that
+     * out.
+     */
     boolean isTlsOptional() {
-        return configuredTls().filter(tls -> tls.mode() == Tls.Mode.OPTIONAL).isPresent();
+        return serverName().isEmpty()
+                && configuredTls().filter(tls -> tls.mode() == Tls.Mode.OPTIONAL).isPresent();
     }
 
     private @Nullable Path caFile() {
@@ -267,20 +319,11 @@ final class ConnectionOptions {
     }
 
     /**
-     * Returns the secret that the nodes expect from operators.
-     *
-     * @throws CommandException if neither the configuration nor the environment has the secret
-     */
-    String adminSecret() {
-        return findAdminSecret().orElseThrow(this::noSecretError);
-    }
-
-    /**
      * Returns the admin secret if it is available, for requests that require it only on some
      * clusters.
      */
-    String adminSecretIfAny(@Nullable UserOptions user) {
-        return isAnonymous(user) ? findAdminSecret().orElse("") : "";
+    String adminSecretIfAny() {
+        return isAnonymous() ? findAdminSecret().orElse("") : "";
     }
 
     private Optional<String> findAdminSecret() {

@@ -35,7 +35,7 @@ final class FinalizeUpgradeCommand extends LeaderCommand {
 
     /** A leader that has not been upgraded yet knows of no newer format, and so reports success. */
     private void requireNoMemberNewerThan(int leaderFormat) {
-        try (StatusProbe probe = new StatusProbe(cluster.connectionOptions().calls())) {
+        try (StatusProbe probe = new StatusProbe(cluster.connectionOptions().anonymousCalls())) {
             StatusReport report = probe.ask(cluster.connectionOptions().resolve());
             List<NodeAnswer> nonMembers = report.membership().nonMembers();
             for (NodeAnswer node : report.answers()) {

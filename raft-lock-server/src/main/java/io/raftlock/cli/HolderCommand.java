@@ -49,7 +49,10 @@ final class HolderCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try {
-            return output.isJson() ? showJson() : show(cluster.clientBuilder());
+            if (output.isJson()) {
+                return showJson();
+            }
+            return showAsAdmin(output.out()) ? ExitCode.OK : show(cluster.clientBuilder());
         } catch (ClusterUnavailableException unavailable) {
             return cluster.isTlsOptional()
                     ? showWithoutTls()
@@ -80,7 +83,7 @@ final class HolderCommand implements Callable<Integer> {
 
     private int show(RaftLockClient.Builder builder) throws InterruptedException {
         try (RaftLockClient client = builder.requestTimeout(TIMEOUT).build()) {
-            cluster.checkEncryption(client);
+            cluster.checkEncryption(client, ExitCode.NO_LEADER);
             show(client, output.out());
         }
         return ExitCode.OK;
@@ -102,10 +105,6 @@ final class HolderCommand implements Callable<Integer> {
                 showUnheld(/* adminSecret= */ "", out);
             }
         } catch (LockRefusedException refused) {
-            if (refused.code() == RefusalCode.DENIED && !cluster.adminSecretIfAny().isEmpty()) {
-                showAsAdmin(cluster.adminSecretIfAny(), out);
-                return;
-            }
             if (refused.code() != RefusalCode.INCOMPATIBLE) {
                 throw refused;
             }
@@ -117,18 +116,31 @@ final class HolderCommand implements Callable<Integer> {
         }
     }
 
-    /** A client cannot send the admin secret, so this asks the leader directly. */
-    private void showAsAdmin(String adminSecret, PrintWriter out) throws InterruptedException {
-        LockName lockName = new LockName(name);
-        Response response;
-        try (LeaderCalls leader = cluster.openLeaderCalls()) {
-            response = leader.ask(new Request.InspectLock(adminSecret, lockName));
+    /**
+     * Asks the leader directly if there is an admin secret, which a client cannot send. Returns
+     * false if there is none, or if the cluster is too old for the request.
+     */
+    private boolean showAsAdmin(PrintWriter out) throws InterruptedException {
+        String adminSecret = cluster.adminSecretIfAny();
+        if (adminSecret.isEmpty()) {
+            return false;
         }
-        if (response instanceof Response.LockDetails lock && !lock.holders().isEmpty()) {
+        LockName lockName = new LockName(name);
+        Optional<Response> response;
+        try (LeaderCalls leader = cluster.openLeaderCalls()) {
+            response = leader.askIfSupported(new Request.InspectLock(adminSecret, lockName));
+        }
+        if (response.isEmpty()) {
+            return false;
+        }
+        if (response.get() instanceof Response.LockDetails lock && !lock.holders().isEmpty()) {
             print(Descriptions.details(lockName, lock), out);
+        } else if (response.get() instanceof Response.Refused refused) {
+            throw new CommandException(ExitCode.CANNOT_START, refused.message());
         } else {
             showUnheld(adminSecret, out);
         }
+        return true;
     }
 
     private static LockDetails detailsOf(LockInfo heldLock) {

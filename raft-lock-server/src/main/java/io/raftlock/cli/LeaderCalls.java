@@ -84,6 +84,18 @@ final class LeaderCalls implements AutoCloseable {
      * @throws CommandException if no leader responds within the search timeout, 15 s by default
      */
     Response ask(Request request) throws InterruptedException {
+        return search(request, /* stopsAtOldNode= */ false).orElseThrow();
+    }
+
+    /**
+     * Like {@link #ask(Request)}, but returns empty as soon as a node is too old for the request.
+     */
+    Optional<Response> askIfSupported(Request request) throws InterruptedException {
+        return search(request, /* stopsAtOldNode= */ true);
+    }
+
+    private Optional<Response> search(Request request, boolean stopsAtOldNode)
+            throws InterruptedException {
         LeaderSearch search = new LeaderSearch(nodes, leader);
         Set<HostPort> triedNodes = new HashSet<>();
         long startNanos = System.nanoTime();
@@ -112,10 +124,14 @@ final class LeaderCalls implements AutoCloseable {
                     search.recordBusy(node, ((Response.Refused) answer).message());
                 } else {
                     leader = node;
-                    return answer;
+                    return Optional.of(answer);
                 }
             } catch (CompletionException failure) {
-                search.recordNoResponse(node, NoAnswerException.of(failure), sentNanos);
+                NoAnswerException noAnswer = NoAnswerException.of(failure);
+                if (stopsAtOldNode && noAnswer.kind() == NoAnswerException.Kind.TOO_OLD) {
+                    return Optional.empty();
+                }
+                search.recordNoResponse(node, noAnswer, sentNanos);
                 Optional<HostPort> tlsNode = search.nodeRequiringTls();
                 if (tlsNode.isPresent()) {
                     throw TlsRequired.errorFor(tlsNode.get());

@@ -28,8 +28,11 @@ final class LeaderSearch {
     private static final Duration SHORT_PAUSE = Duration.ofMillis(20);
     private static final int MAX_SHORT_PAUSES = 100;
 
-    /** Allows for a load balancer that leads to the right cluster only some of the time. */
-    private static final int MAX_WRONG_CLUSTERS_IN_A_ROW = 10;
+    /**
+     * Allows for a load balancer that only some of the time leads to a node of the right cluster
+     * with an acceptable certificate.
+     */
+    static final int MAX_WRONG_NODES_IN_A_ROW = 10;
 
     /** The backoff for a failed address, as a multiple of the time that the attempt took. */
     private static final int BACKOFF_FACTOR = 3;
@@ -50,7 +53,7 @@ final class LeaderSearch {
     private @Nullable HostPort unlistedLeader;
 
     private int shortPauseCount;
-    private int wrongClustersInARow;
+    private int wrongNodesInARow;
 
     /**
      * Creates a search.
@@ -95,7 +98,7 @@ final class LeaderSearch {
         failureKinds.remove(node);
         busyNodes.remove(node);
         retryAtNanos.remove(node);
-        wrongClustersInARow = 0;
+        wrongNodesInARow = 0;
         unlistedLeader = null;
     }
 
@@ -110,10 +113,16 @@ final class LeaderSearch {
             recordNotServed(node, failure.reason());
             return;
         }
+        if (failure.kind() == Kind.BUSY) {
+            recordBusy(node, failure.reason());
+            return;
+        }
         failureReasons.put(node, failure.reason());
         failureKinds.put(node, failure.kind());
         busyNodes.remove(node);
-        wrongClustersInARow = failure.kind() == Kind.WRONG_CLUSTER ? wrongClustersInARow + 1 : 0;
+        boolean isWrongNode =
+                failure.kind() == Kind.WRONG_CLUSTER || failure.kind().isRejectedCertificate();
+        wrongNodesInARow = isWrongNode ? wrongNodesInARow + 1 : 0;
         long nowNanos = System.nanoTime();
         retryAtNanos.put(
                 node,
@@ -133,19 +142,24 @@ final class LeaderSearch {
 
     /**
      * Returns how long to wait before the next attempt. After a redirect to an address that is not
-     * configured, the pause is short, up to {@link #MAX_SHORT_PAUSES} times per search.
+     * configured, or if all certificates were rejected, the pause is short, up to {@link
+     * #MAX_SHORT_PAUSES} times per search.
      */
     Duration nextPause() {
-        if (unlistedLeader != null && shortPauseCount < MAX_SHORT_PAUSES) {
+        boolean hasRejectedAll =
+                nodes.stream()
+                        .map(failureKinds::get)
+                        .allMatch(kind -> kind != null && kind.isRejectedCertificate());
+        if ((unlistedLeader != null || hasRejectedAll) && shortPauseCount < MAX_SHORT_PAUSES) {
             shortPauseCount++;
             return SHORT_PAUSE;
         }
         return PAUSE;
     }
 
-    /** Whether every address keeps leading to the wrong cluster, so that waiting will not help. */
+    /** Whether every address keeps leading to a wrong node, so that waiting will not help. */
     boolean isHopeless() {
-        return wrongClustersInARow >= Math.max(nodes.size(), MAX_WRONG_CLUSTERS_IN_A_ROW);
+        return wrongNodesInARow >= Math.max(nodes.size(), MAX_WRONG_NODES_IN_A_ROW);
     }
 
     /** Explains why the leader was not found. */
@@ -172,7 +186,9 @@ final class LeaderSearch {
             return "the cluster is busy, so try again later: ";
         }
         return retryAtNanos.keySet().containsAll(failureReasons.keySet())
-                ? "no node answers, so start them or correct the addresses or TLS options: "
+                ? RejectedCertificates.diagnosis(failureKinds.values())
+                        .orElse(
+                                "no node answers, so start them or correct the addresses or TLS options: ")
                 : "there is no leader, so check that a majority of the members is running: ";
     }
 }

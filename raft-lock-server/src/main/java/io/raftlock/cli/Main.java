@@ -17,6 +17,7 @@ import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;
 
@@ -196,10 +198,16 @@ public final class Main {
         JobControl.obeySignals();
         CommandLine command = usageError.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println("raft-lock: " + printable(usageError.getMessage()));
-        boolean hasSuggested =
-                CommandLine.UnmatchedArgumentException.printSuggestions(usageError, err);
-        if (hasSuggested || command.getSubcommands().isEmpty()) {
+        boolean isUnmatched = usageError instanceof UnmatchedArgumentException;
+        Optional<String> correction =
+                usageError instanceof UnmatchedArgumentException unmatched
+                        ? correction(command, unmatched.getUnmatched(), args)
+                        : Optional.empty();
+        err.println("raft-lock: " + printable(correction.orElse(usageError.getMessage())));
+        if (correction.isEmpty()) {
+            UnmatchedArgumentException.printSuggestions(usageError, err);
+        }
+        if (isUnmatched || command.getSubcommands().isEmpty()) {
             err.printf(
                     "See \"%s --help\" for options and examples.%n",
                     command.getCommandSpec().qualifiedName());
@@ -207,6 +215,29 @@ public final class Main {
             command.usage(err);
         }
         return ExitCode.CANNOT_START;
+    }
+
+    /** Recognizes an option that precedes its command, or that was typed as a command. */
+    private static Optional<String> correction(
+            CommandLine command, List<String> unmatched, String[] args) {
+        if (unmatched.isEmpty() || command.getSubcommands().isEmpty()) {
+            return Optional.empty();
+        }
+        String word = unmatched.get(0).split("=", 2)[0];
+        if (command.getCommandSpec().optionsMap().containsKey("--" + word)) {
+            return Optional.of(
+                    "\"%s\" is not a command: use %s --%s"
+                            .formatted(word, command.getCommandSpec().qualifiedName(), word));
+        }
+        CommandLine intended = command;
+        for (String argument : args) {
+            intended = intended.getSubcommands().getOrDefault(argument, intended);
+        }
+        return intended.getCommandSpec().optionsMap().containsKey(word)
+                ? Optional.of(
+                        "put %s after the command: %s %s ..."
+                                .formatted(word, intended.getCommandSpec().qualifiedName(), word))
+                : Optional.empty();
     }
 
     /** Prints the failure of a command, and returns the exit code. */

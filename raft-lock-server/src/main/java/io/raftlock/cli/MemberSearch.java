@@ -38,6 +38,9 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
             if (report.split().isPresent()) {
                 throw new CommandException(ExitCode.CANNOT_START, report.split().get().text());
             }
+            if (report.rejectedCertificates().isPresent()) {
+                throw new CommandException(ExitCode.NO_LEADER, report.rejectedCertificates().get());
+            }
             if (report.membership().replicated().isPresent()) {
                 return new Result(report, report.membership().replicated().get());
             }
@@ -53,12 +56,19 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
 
     private static CommandException failure(StatusReport report) {
         if (report.nodeStatuses().isEmpty()) {
+            boolean isBusy =
+                    report.answers().stream()
+                            .anyMatch(
+                                    node ->
+                                            node instanceof NodeAnswer.Down down
+                                                    && down.kind() == NoAnswerException.Kind.BUSY);
+            String diagnosis =
+                    isBusy
+                            ? "the cluster is busy, so try again later"
+                            : "no node answers, so start them or correct the addresses";
             return new CommandException(
                     ExitCode.NO_LEADER,
-                    report.unexpectedCluster()
-                            .orElse(
-                                    "no node answers, so start them or correct the addresses"
-                                            + describeUnreachable(report)));
+                    report.unexpectedCluster().orElse(diagnosis + describeUnreachable(report)));
         }
         List<String> outdatedNames = outdatedNodes(report);
         if (!outdatedNames.isEmpty()) {

@@ -75,7 +75,7 @@ final class MembersCommand {
             footer = "  raft-lock members list --json")
     int list(@Mixin ConnectionOptions targets, @Mixin Output output) throws InterruptedException {
 
-        try (StatusProbe probe = new StatusProbe(targets.calls())) {
+        try (StatusProbe probe = new StatusProbe(targets.anonymousCalls())) {
             MemberSearch.Result searchResult = new MemberSearch(probe).find(targets.resolve());
             MemberList list = new MemberList(searchResult.members());
             output.print(list.json(), list.table());

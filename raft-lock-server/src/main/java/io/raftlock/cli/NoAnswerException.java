@@ -1,7 +1,9 @@
 package io.raftlock.cli;
 
 import io.raftlock.connection.FailureText;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Response;
+import io.raftlock.tls.TlsFailure;
 
 import java.util.concurrent.CompletionException;
 
@@ -20,7 +22,17 @@ final class NoAnswerException extends RuntimeException {
         TOO_OLD,
         /** The node is starting, or waiting to join a cluster. */
         NOT_A_MEMBER,
-        WRONG_CLUSTER
+        WRONG_CLUSTER,
+        /** The node has no room for another connection. */
+        BUSY,
+        /** The node's certificate is trusted, but is for another host. */
+        WRONG_HOST,
+        /** The node's certificate is from another CA, has expired, or cannot be used. */
+        UNTRUSTED;
+
+        boolean isRejectedCertificate() {
+            return this == WRONG_HOST || this == UNTRUSTED;
+        }
     }
 
     NoAnswerException(Kind kind, String reason) {
@@ -42,13 +54,23 @@ final class NoAnswerException extends RuntimeException {
                 String.valueOf(cause.getMessage())
                         .replaceAll("\\s*\\R\\s*", " ")
                         .replaceFirst(": [^ ]*[:/][0-9]+$", "");
-        NoAnswerException unreachable = new NoAnswerException(Kind.UNREACHABLE, reason);
-        unreachable.initCause(cause);
-        return unreachable;
+        NoAnswerException noAnswer = new NoAnswerException(kindOf(cause), reason);
+        noAnswer.initCause(cause);
+        return noAnswer;
+    }
+
+    private static Kind kindOf(Throwable cause) {
+        if (TlsFailure.isWrongHost(cause)) {
+            return Kind.WRONG_HOST;
+        }
+        return TlsFailure.isCertificateRejected(cause) ? Kind.UNTRUSTED : Kind.UNREACHABLE;
     }
 
     /** Classifies a node's refusal of the handshake. */
     static NoAnswerException ofGreeting(Response greeting) {
+        if (greeting instanceof Response.Refused refused && refused.code() == ErrorCode.BUSY) {
+            return new NoAnswerException(Kind.BUSY, refused.message());
+        }
         return TlsRequired.isTlsRefusal(greeting)
                 ? new NoAnswerException(Kind.TLS_REQUIRED, TlsRequired.REASON)
                 : new NoAnswerException(

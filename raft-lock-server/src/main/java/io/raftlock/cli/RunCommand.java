@@ -191,7 +191,7 @@ final class RunCommand implements Callable<Integer> {
                         .requestTimeout(REQUEST_TIMEOUT)
                         .build()) {
             Wanted lockToAcquire = mode.selectLock(client, name, options());
-            clusterOptions.checkEncryption(client);
+            clusterOptions.checkEncryption(client, ExitCode.UNAVAILABLE);
             return new LockedRun(lockToAcquire, ttl, conflictCode, control, report)
                     .run(command, isNonblocking ? Duration.ZERO : wait);
         } catch (IOException failure) {

@@ -61,10 +61,11 @@ final class StatusCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ConnectionOptions connectionOptions = Objects.requireNonNull(targets);
         List<Endpoint> endpoints = connectionOptions.resolve();
-        try (StatusProbe probe = new StatusProbe(connectionOptions.calls())) {
+        try (StatusProbe probe = new StatusProbe(connectionOptions.anonymousCalls())) {
             StatusReport report = pollForLeader(probe, endpoints);
             Map<String, String> securityWarnings = probe.securityWarnings(report);
             output.print(StatusJson.render(report, securityWarnings), StatusText.render(report));
+            report.rejectedCertificates().ifPresent(output::warn);
             securityWarnings.forEach(this::warn);
             probe.askEach(report, new Request.DescribeCertificates(), Response.Certificates.class)
                     .forEach(this::warnOfExpiry);
@@ -102,6 +103,7 @@ final class StatusCommand implements Callable<Integer> {
         StatusReport report = probe.ask(endpoints);
         while (report.leader().isEmpty()
                 && report.split().isEmpty()
+                && report.rejectedCertificates().isEmpty()
                 && System.nanoTime() - startNanos < wait.toNanos()) {
             Thread.sleep(POLL_INTERVAL.toMillis());
             report = probe.ask(endpoints);

@@ -52,6 +52,11 @@ record StatusReport(List<NodeAnswer> answers) {
                 .findFirst();
     }
 
+    /** Explains the failure if the certificates of all nodes were rejected. */
+    Optional<String> rejectedCertificates() {
+        return RejectedCertificates.explain(answers);
+    }
+
     /** Returns the endpoints to query next time. A relay may lead to another node by then. */
     List<Endpoint> endpoints() {
         return answers.stream().map(node -> node.endpoint().through(null)).toList();

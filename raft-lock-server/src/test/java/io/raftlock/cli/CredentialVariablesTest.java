@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -101,6 +102,65 @@ class CredentialVariablesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "1, status",
+        "1, status --wait 1h",
+        "1, locks",
+        "1, holder x",
+        "1, members list",
+        "1, check n1 --wait 1h",
+        "69, run x -- true"
+    })
+    void aCertificateForAnotherHostIsReportedAsSuch(int exitCode, String command) {
+        trusting().with("RAFT_LOCK_ENDPOINTS", address.replace("127.0.0.1", "localhost"));
+        String[] args = command.replaceFirst("( -- |$)", " --timeout=1m$1").split(" ", -1);
+
+        assertThat(program.start(args).join()).isEqualTo(exitCode);
+        assertThat(program.err().lines())
+                .singleElement()
+                .asString()
+                .startsWith("raft-lock: a node's certificate is for another host")
+                .contains("--server-name", "has a certificate for 127.0.0.1, not for localhost");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "locks", "holder x", "run x -- true"})
+    void aServerNameWithoutTlsIsRefused(String command) {
+        program.with("RAFT_LOCK_SERVER_NAME", "lock.example");
+        assertThat(program.run(command.split(" ", -1))).isEqualTo(2);
+        assertThat(program.err()).contains("RAFT_LOCK_SERVER_NAME needs TLS", "--ca");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"locks, ''", "locks, a b", "run, ''", "run, a b"})
+    void anInvalidServerNameIsRefused(String command, String name) {
+        String[] args =
+                command.equals("run")
+                        ? new String[] {command, "--server-name", name, "x", "--", "true"}
+                        : new String[] {command, "--server-name", name};
+        assertThat(trusting().run(args)).isEqualTo(2);
+        assertThat(program.err()).contains("server name");
+    }
+
+    @Test
+    void aCertificateFromAnotherCaIsReportedAsSuch(@TempDir Path other) {
+        assertThat(new CapturedProgram().run("certs", "--out=" + other, "n1=127.0.0.1")).isZero();
+        program.with("RAFT_LOCK_SERVER_NAME", "127.0.0.1");
+        assertThat(program.run("locks", "--ca=" + other.resolve("ca.pem"))).isEqualTo(1);
+        assertThat(program.err())
+                .startsWith("raft-lock: a node's certificate is not trusted")
+                .contains("from an untrusted CA");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "members list", "check n1"})
+    void aCommandThatNeedsNoRightAcceptsAUser(String command) throws IOException {
+        String user = " --user=app --secret-file=" + secretFile(secret);
+        trusting().run((command + user).split(" ", -1));
+        assertThat(program.out() + program.err()).contains("n1").doesNotContain("--user");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"", "\n", "\r\n"})
     void aLineEndIsNoPartOfASecret(String end) throws IOException {
         trusting().with("RAFT_LOCK_ADMIN_SECRET", "only for tests" + end);
@@ -148,6 +208,7 @@ class CredentialVariablesTest {
                         "RAFT_LOCK_CA",
                         "RAFT_LOCK_CERT",
                         "RAFT_LOCK_KEY",
+                        "RAFT_LOCK_SERVER_NAME",
                         "RAFT_LOCK_USER",
                         "RAFT_LOCK_SECRET_FILE",
                         "RAFT_LOCK_CACHE_DIR");

@@ -56,6 +56,34 @@ class HelpTest {
     }
 
     @Test
+    void allCommandsThatContactAClusterTakeTheSameConnectionOptions() {
+        List<String> local =
+                List.of("server", "init", "inspect", "restore", "recover", "certs", "completion");
+        List<String> options =
+                List.of(
+                        "--endpoints",
+                        "--config",
+                        "--cluster",
+                        "--timeout",
+                        "--ca",
+                        "--server-name",
+                        "--cert",
+                        "--key",
+                        "--user",
+                        "--secret-file");
+        assertThat(below(Main.commandLine(Map.of())))
+                .filteredOn(command -> command.getSubcommands().isEmpty())
+                .map(CommandLine::getCommandSpec)
+                .filteredOn(spec -> !local.contains(spec.qualifiedName().split(" ", 2)[1]))
+                .isNotEmpty()
+                .allSatisfy(
+                        spec ->
+                                assertThat(spec.optionsMap().keySet())
+                                        .as(spec.qualifiedName())
+                                        .containsAll(options));
+    }
+
+    @Test
     void bashCompletesOptions(@TempDir Path folder) throws IOException {
         CapturedProgram program = new CapturedProgram();
         assertThat(program.run("completion")).isZero();

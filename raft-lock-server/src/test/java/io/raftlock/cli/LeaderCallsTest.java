@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
 import io.raftlock.harness.cluster.ScriptedNode;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Request;
@@ -119,6 +120,18 @@ class LeaderCallsTest {
         assertThat(search.failureMessage())
                 .startsWith("the leader at " + unreachable + " is unreachable")
                 .contains("no node relays", "0.5.0", "balancer:7401 is not the leader");
+    }
+
+    @Test
+    void aFullNodeIsReportedAsBusy() {
+        HostPort node = HostPort.parse("n1:7401");
+        LeaderSearch search = new LeaderSearch(List.of(node), null);
+        search.recordNoResponse(
+                node,
+                NoAnswerException.ofGreeting(new Response.Refused(ErrorCode.BUSY, "it is full")),
+                System.nanoTime());
+        assertThat(search.failureMessage())
+                .isEqualTo("the cluster is busy, so try again later: n1:7401 is busy (it is full)");
     }
 
     static Stream<Request> requestsThatAreNotSafeToRepeat() {

@@ -14,6 +14,9 @@ import io.raftlock.server.config.NodeConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -49,6 +52,23 @@ class MainTest {
     void anUnknownCommandIsNamed() {
         assertThat(program.run("serve")).isEqualTo(2);
         assertThat(program.err()).contains("serve");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    --config a.yaml status     | put --config after the command: raft-lock status --config ...
+                    --ca=ca.pem users list     | put --ca after the command: raft-lock users list --ca ...
+                    members --ca ca.pem list   | put --ca after the command: raft-lock members list --ca ...
+                    version                    | "version" is not a command: use raft-lock --version
+                    help                       | "help" is not a command: use raft-lock --help
+                    --zzz status               | Unknown option: '--zzz'
+                    """)
+    void aMisplacedArgumentIsExplainedWithoutTheWholeHelp(String arguments, String message) {
+        assertThat(program.run(arguments.split(" ", -1))).isEqualTo(2);
+        assertThat(program.err().lines()).hasSize(2).first().isEqualTo("raft-lock: " + message);
     }
 
     @Test
@@ -134,8 +154,10 @@ class MainTest {
                 .contains(": data-dir: " + file + " is a file, expected a directory");
     }
 
-    @Test
-    void holderTellsWhoHoldsALock() {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a secret that an old node cannot take"})
+    void holderTellsWhoHoldsALock(String adminSecret) {
+        program.with("RAFT_LOCK_ADMIN_SECRET", adminSecret);
         Response held =
                 new Response.LockHeld(
                         4096,

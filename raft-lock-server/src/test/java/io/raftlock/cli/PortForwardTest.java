@@ -194,6 +194,40 @@ class PortForwardTest {
     }
 
     @Test
+    void aServerNameLetsTlsThroughATunnel() throws Exception {
+        run(0, "certs", "--out", folder.toString(), "node=127.0.0.1,lock.example");
+        environment.put("RAFT_LOCK_CA", folder.resolve("ca.pem"));
+        try (LocalCluster cluster =
+                start(
+                        OwnAddresses.REFUSE,
+                        "tls: {certificate: node.pem, key: node.key, authority: ca.pem}")) {
+            WireTap forward = forwardTo(cluster, follower(1));
+            run(0, "users", "add", "admin");
+            run(0, "users", "add", "ops");
+            Path secret = Files.writeString(folder.resolve("secret"), program.out());
+            run(0, "users", "grant", "ops", "acquire", "ops/");
+            environment.remove("RAFT_LOCK_ADMIN_SECRET");
+            environment.put("RAFT_LOCK_SECRET_FILE", secret);
+            environment.put(
+                    "RAFT_LOCK_ENDPOINTS", forward.address().replace("127.0.0.1", "localhost"));
+            String user = "--user=ops";
+            assertThat(run(1, "locks", user)).contains("not for localhost", "--server-name");
+
+            environment.put("RAFT_LOCK_SERVER_NAME", "lock.example");
+            run(0, "locks", user);
+            run(0, "run", user, "ops/a", "--", "true");
+            assertThat(run(0, "holder", user, "ops/a")).contains("is free");
+            assertThat(run(0, "status", user)).contains("leader: " + LocalCluster.id(leader));
+
+            String wrong = "--server-name=other.example";
+            assertThat(run(1, "locks", user, wrong)).contains("not for other.example");
+            assertThat(run(1, "status", user, wrong)).contains("not for other.example");
+            assertThat(run(69, "run", user, wrong, "ops/a", "--", "true"))
+                    .contains("not for other.example");
+        }
+    }
+
+    @Test
     void aLeaderThatCanBeReachedIsAskedDirectly() throws Exception {
         try (LocalCluster cluster = LocalCluster.in(folder).nodes(3).start()) {
             WireTap forward = forwardTo(cluster, cluster.follower(1));

@@ -8,6 +8,7 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.server.LocalCluster;
+import io.raftlock.server.LogLines;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,8 +86,10 @@ class UsersCommandTest {
         String[] asAdmin = {"--config", config.toString()};
 
         try (RaftLockClient billing = client("billing", secret);
-                LockGrant grant = billing.lock("orders/1").acquire()) {
+                LockGrant grant = billing.lock("orders/1").acquire();
+                LogLines audit = new LogLines("io.raftlock.audit")) {
             assertThat(run("holder", asAdmin, "orders/1")).as(program.err()).isZero();
+            assertThat(audit.lines()).isEmpty();
             assertThat(program.out()).contains("token     " + grant.token().value());
         }
         assertThat(run("holder", asAdmin, "orders/1")).as(program.err()).isZero();
