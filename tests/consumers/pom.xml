@@ -44,6 +44,19 @@
     </dependency>
     <!-- Only so that these modules are built first. -->
     <dependency>
+      <groupId>com.example</groupId>
+      <artifactId>accounts</artifactId>
+      <version>1.0</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.raftlock</groupId>
       <artifactId>raft-lock-bom</artifactId>
       <version>${project.version}</version>
@@ -178,6 +191,11 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <d>com.example:accounts:pom</d>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
 
         <executions>
           <execution>

@@ -17,8 +17,8 @@ import java.util.Arrays;
  * on its input, and writes the new balance. Prints a line when it has read, and one when it has
  * written or was refused.
  *
- * <p>Arguments: the account, which is also the name of the lock; the amount; whether the read and
- * the write are guarded; the JDBC URL of the {@link AccountTable}; the nodes' addresses.
+ * <p>Arguments: the account, whose lock is {@code accounts/ACCOUNT}; the amount; whether the read
+ * and the write are guarded; the JDBC URL of the {@link AccountTable}; the nodes' addresses.
  */
 public final class Depositor {
     static final Duration TTL = Duration.ofSeconds(2);
@@ -38,13 +38,13 @@ public final class Depositor {
         boolean guarded = Boolean.parseBoolean(arguments[2]);
         try (AccountTable accounts = new AccountTable(arguments[3]);
                 RaftLockClient client =
-                        RaftLockClient.builder()
+                        Security.clientBuilder()
                                 .endpoints(
                                         Arrays.copyOfRange(
                                                 arguments, FIRST_ENDPOINT, arguments.length))
                                 .sessionTtl(TTL)
                                 .build();
-                LockGrant grant = client.lock(account).acquire()) {
+                LockGrant grant = client.lock("accounts/" + account).acquire()) {
             long balance =
                     guarded ? accounts.read(account, grant.token()) : accounts.balance(account);
             System.out.printf("reads %d with token %d%n", balance, grant.token().value());

@@ -5,6 +5,9 @@ import io.raftlock.client.guard.StaleTokenException;
 import io.raftlock.harness.cluster.ClusterStatus;
 import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response.NodeStatus;
+import io.raftlock.tls.TlsClient;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -21,23 +24,29 @@ import java.util.concurrent.locks.LockSupport;
  * should, else with 1 and a sentence that says what did not.
  *
  * <p>Arguments: the path of {@code scripts/cluster}, then the nodes' addresses for clients (by
- * default those of that script's cluster).
+ * default those of that script's cluster). See {@link Security} for a cluster with TLS or users;
+ * the user must be able to acquire {@code orders/}.
  */
 public final class FailoverDemo implements AutoCloseable {
+    /** The system property with a factor for the TTL and all bounds, for a busy machine. */
+    static final String SLOWDOWN_PROPERTY = "demo.slowdown";
+
     private static final List<String> DEFAULT_ENDPOINTS =
             List.of("127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403");
     private static final String LOCK = "orders/42";
     private static final String ACCOUNT = "account-42";
-    private static final Duration TTL = Duration.ofSeconds(4);
+    private static final Duration TTL = seconds(4);
 
     /** A waiting client is served within that time of the leader's death. */
-    private static final Duration SERVED_BOUND = Duration.ofSeconds(3);
+    private static final Duration SERVED_BOUND = seconds(3);
 
-    private static final Duration CLUSTER_BOUND = Duration.ofSeconds(30);
-    private static final Duration ANSWER_BOUND = Duration.ofSeconds(15);
+    private static final Duration CLUSTER_BOUND = seconds(30);
+    private static final Duration ANSWER_BOUND = seconds(15);
+    private static final Duration STATUS_BOUND = seconds(2);
     private static final Duration STILL_WAITING = Duration.ofMillis(300);
     private static final String CLUSTER = "cluster";
 
+    private final @Nullable TlsClient tls = Security.statusTls().orElse(null);
     private final Narrator narrator;
     private final ClusterScript script;
     private final List<String> endpoints;
@@ -218,9 +227,7 @@ public final class FailoverDemo implements AutoCloseable {
                 Await.value(
                         "all nodes have the same state",
                         CLUSTER_BOUND,
-                        () ->
-                                Optional.of(ClusterStatus.of(endpoints))
-                                        .filter(ClusterStatus::isInSync));
+                        () -> Optional.of(status()).filter(ClusterStatus::isInSync));
         narrator.tell(CLUSTER, "all nodes have the same state");
         for (NodeStatus status : all.nodes()) {
             narrator.add(
@@ -259,10 +266,15 @@ public final class FailoverDemo implements AutoCloseable {
         return Await.value(
                 "a leader is elected",
                 CLUSTER_BOUND,
-                () ->
-                        ClusterStatus.of(endpoints)
-                                .leader()
-                                .filter(leader -> !leader.nodeId().equals(dead)));
+                () -> status().leader().filter(leader -> !leader.nodeId().equals(dead)));
+    }
+
+    private ClusterStatus status() {
+        return ClusterStatus.of(endpoints, STATUS_BOUND, tls);
+    }
+
+    private static Duration seconds(long seconds) {
+        return Duration.ofSeconds(seconds * Long.getLong(SLOWDOWN_PROPERTY, 1));
     }
 
     private static void require(boolean holds, String otherwise) {

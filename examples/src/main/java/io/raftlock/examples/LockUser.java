@@ -42,7 +42,7 @@ public final class LockUser implements SessionListener {
             System.exit(2);
         }
         try (RaftLockClient client =
-                RaftLockClient.builder()
+                Security.clientBuilder()
                         .endpoints(Arrays.copyOfRange(arguments, FIRST_ENDPOINT, arguments.length))
                         .sessionTtl(Duration.ofMillis(Long.parseLong(arguments[TTL_MILLIS])))
                         .clientName(arguments[NAME])

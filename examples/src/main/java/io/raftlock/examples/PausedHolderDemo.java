@@ -14,7 +14,9 @@ import java.util.List;
  * guard, and none with it.
  *
  * <p>Arguments: the JDBC URL of a database without a table {@code account} (by default an H2 in
- * memory), then the nodes' addresses for clients (by default those of {@code scripts/cluster}).
+ * memory), then the nodes' addresses for clients (by default those of {@code scripts/cluster}). See
+ * {@link Security} for a cluster with TLS or users; the user must be able to acquire {@code
+ * accounts/}.
  */
 public final class PausedHolderDemo {
     private static final List<String> DEFAULT_ENDPOINTS =

@@ -6,6 +6,7 @@ import io.raftlock.harness.cluster.ClusterOperator;
 import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.cluster.TlsCluster;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.Programs;
@@ -135,12 +136,7 @@ final class PhaseCluster implements AutoCloseable {
     }
 
     private void issueCertificate(String directory) {
-        String out = folder.resolve(directory).toString();
-        String unused =
-                Programs.check(
-                        BOUND,
-                        command("certs", "--out", out, "node=127.0.0.1,n1.test,n2.test,n3.test"),
-                        "");
+        TlsCluster.issueCertificate(folder.resolve(directory), "127.0.0.1,n1.test,n2.test,n3.test");
     }
 
     private List<String> command(String... words) {

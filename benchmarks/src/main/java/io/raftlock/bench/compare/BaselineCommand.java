@@ -9,7 +9,7 @@ import io.raftlock.bench.server.Leaders;
 import io.raftlock.bench.server.Servers;
 import io.raftlock.bench.server.Site;
 import io.raftlock.harness.cluster.Distribution;
-import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.cluster.TlsCluster;
 
 import org.jspecify.annotations.Nullable;
 
@@ -222,17 +222,7 @@ public final class BaselineCommand implements Callable<Integer> {
     /** Returns the directory with a new CA and one certificate for all nodes. */
     private static Path issueCertificate(Path folder, Site site) {
         Path files = folder.toAbsolutePath().resolve("tls");
-        Programs.check(
-                Duration.ofMinutes(1),
-                List.of(
-                        Programs.ofJdk("java"),
-                        "-jar",
-                        Distribution.find().jar().toString(),
-                        "certs",
-                        "--out",
-                        files.toString(),
-                        "node=" + site.address(1)),
-                "");
+        TlsCluster.issueCertificate(files, site.address(1));
         return files;
     }
 

@@ -26,7 +26,7 @@ class InterestJob {
 
     /** The shortest hold covers instances whose clocks differ. */
     @Scheduled(cron = "${interest.cron:*/10 * * * * *}")
-    @Locked(name = "interest", skipIfTaken = true, minHold = "1s")
+    @Locked(name = "accounts/interest", skipIfTaken = true, minHold = "1s")
     public void run() {
         jdbc.update("INSERT INTO interest_run VALUES (?, ?)", OffsetDateTime.now(), instance);
         LOG.info("this instance pays the interest");

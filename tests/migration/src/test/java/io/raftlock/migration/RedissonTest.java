@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.LeastRightsCluster;
 import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
-import io.raftlock.harness.cluster.TlsCluster;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.harness.host.ServerProcess;
@@ -232,25 +232,26 @@ class RedissonTest {
 
     @Test
     void withTlsAndAUserOnlyTheLockNeedsARight(@TempDir Path folder) throws Exception {
-        try (TlsCluster secured = new TlsCluster(folder.resolve("nodes"))) {
-            String address = "127.0.0.1:" + PORTS.next();
+        try (LeastRightsCluster secured = new LeastRightsCluster(folder.resolve("nodes"), "app/")) {
+            String address = LeastRightsCluster.HOST + ":" + PORTS.next();
             secured.nodes().get(0).environment().put(ADDRESS, address);
             secured.start();
-            secured.command("users", "add", "ops");
-            String secret = secured.command("users", "add", "app");
-            secured.command("users", "grant", "app", "acquire", "app/");
-            Path trust = trustStore(secured.file("ca.pem"));
+            Path trust = trustStore(secured.authority());
             RedissonClient redisson =
                     connect(
                             "singleServerConfig: {address: 'rediss://%s', username: app, password: '%s', sslTruststore: '%s', sslTruststorePassword: changeit}"
-                                    .formatted(address, secret, trust.toUri()));
+                                    .formatted(address, secured.secret(), trust.toUri()));
 
             RLock lock = redisson.getLock("app/job");
             assertThat(lock.tryLock(0, 1, TimeUnit.HOURS)).isTrue();
             RFuture<Void> waiter = lock.lockAsync(1L << 40);
-            assertThatThrownBy(redisson.getLock("other")::tryLock).hasMessageContaining("NOPERM");
             lock.unlock();
             waiter.get(BOUND.toSeconds(), TimeUnit.SECONDS);
+            lock.unlockAsync(1L << 40).get(BOUND.toSeconds(), TimeUnit.SECONDS);
+            assertThat(secured.denials()).isEmpty();
+
+            assertThatThrownBy(redisson.getLock("other")::tryLock).hasMessageContaining("NOPERM");
+            assertThat(secured.denials()).isNotEmpty().allMatch(line -> line.contains("\"other\""));
         }
     }
 

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.cluster.LeastRightsCluster;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.ServerProcess;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Real builds, by Maven 3 and 4, that share one local repository. */
+/**
+ * Real builds, by Maven 3 and 4, that share one local repository. Their user may only acquire
+ * {@code maven/}.
+ */
 class MavenBuildsIT {
     private static final Duration BOUND = Duration.ofMinutes(5);
     private static final Path FOLDER = Path.of("target", "builds").toAbsolutePath();
@@ -70,7 +74,7 @@ class MavenBuildsIT {
             </settings>
             """;
 
-    private static ProcessCluster cluster;
+    private static LeastRightsCluster cluster;
 
     @BeforeAll
     static void startNode() throws IOException {
@@ -79,8 +83,13 @@ class MavenBuildsIT {
         Path files = Path.of(System.getProperty("local.repository"));
         Files.writeString(
                 FOLDER.resolve("settings.xml"), SETTINGS.formatted(files.toUri().toString()));
-        cluster = ProcessCluster.layOut(Path.of("target", "builds-cluster"), 1, List.of());
+        cluster = new LeastRightsCluster(Path.of("target", "builds-cluster"), "maven/");
         cluster.start();
+    }
+
+    @AfterEach
+    void nothingWasDenied() {
+        assertThat(cluster.denials()).isEmpty();
     }
 
     @AfterAll
@@ -106,8 +115,7 @@ class MavenBuildsIT {
     @ValueSource(strings = {"maven-3", "maven-4"})
     void aBuildWaitsForWhoeverWritesTheSameArtifact(String maven) throws IOException {
         String lock = "maven/artifact:demo:shared:" + maven;
-        try (RaftLockClient client =
-                        RaftLockClient.builder().endpoints(cluster.endpoints()).build();
+        try (RaftLockClient client = cluster.newClient();
                 ServerProcess build = build(maven, maven)) {
             LockGrant writer = client.readWriteLock(lock).writeLock().acquire();
             build.start();
@@ -127,8 +135,8 @@ class MavenBuildsIT {
             build.start();
             assertThat(build.awaitExit(BOUND)).as(build::log).isZero();
             assertThat(build.log())
-                    .contains(
-                            "raft-lock.endpoints is not set; check the spelling of raft-lock.endpoint");
+                    .containsPattern(
+                            "raft-lock.endpoints is not set; check the spelling of .*raft-lock.endpoint,");
         }
     }
 
@@ -149,7 +157,10 @@ class MavenBuildsIT {
                         "--settings=" + FOLDER.resolve("settings.xml"),
                         "-Dmaven.repo.local=" + REPOSITORY,
                         "-Dmaven.ext.class.path=" + extension(),
-                        "-D" + endpointsProperty + "=" + String.join(",", cluster.endpoints()),
+                        "-D" + endpointsProperty + "=" + cluster.endpoints(),
+                        "-Draft-lock.tls.authority=" + cluster.authority(),
+                        "-Draft-lock.credentials.user=" + LeastRightsCluster.USER,
+                        "-Draft-lock.credentials.secret-file=" + cluster.secretFile(),
                         "install"),
                 project.resolve("build.log"));
     }

@@ -3,6 +3,9 @@ package io.raftlock.harness.cluster;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response.NodeStatus;
+import io.raftlock.tls.TlsClient;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -35,16 +38,22 @@ public record ClusterStatus(int asked, List<NodeStatus> nodes) {
      * @param endpoints host:port of each
      */
     public static ClusterStatus of(List<String> endpoints) {
-        return of(endpoints, BOUND);
+        return of(endpoints, BOUND, null);
     }
 
-    static ClusterStatus of(List<String> endpoints, Duration timeout) {
+    /**
+     * As {@link #of(List)}, with a timeout and TLS of the caller's choice.
+     *
+     * @param tls null for nodes without it
+     */
+    public static ClusterStatus of(
+            List<String> endpoints, Duration timeout, @Nullable TlsClient tls) {
         List<CompletableFuture<Optional<NodeStatus>>> responses =
                 endpoints.stream()
                         .map(
                                 each ->
                                         CompletableFuture.supplyAsync(
-                                                () -> ofNode(each, timeout), THREADS))
+                                                () -> ofNode(each, timeout, tls), THREADS))
                         .toList();
         return new ClusterStatus(
                 endpoints.size(),
@@ -53,11 +62,13 @@ public record ClusterStatus(int asked, List<NodeStatus> nodes) {
 
     /** Asks one node; empty if it does not answer. */
     public static Optional<NodeStatus> ofNode(String endpoint) {
-        return ofNode(endpoint, BOUND);
+        return ofNode(endpoint, BOUND, null);
     }
 
-    private static Optional<NodeStatus> ofNode(String endpoint, Duration timeout) {
-        try (NodeConnection connection = NodeConnection.open(endpoint, timeout)) {
+    private static Optional<NodeStatus> ofNode(
+            String endpoint, Duration timeout, @Nullable TlsClient tls) {
+        try (NodeConnection connection =
+                NodeConnection.open(endpoint, timeout, NodeConnection.OLDEST, tls)) {
             return connection.call(new Request.Status()) instanceof NodeStatus status
                     ? Optional.of(status)
                     : Optional.empty();

@@ -36,7 +36,7 @@ public final class NodeConnection implements AutoCloseable {
     private static final EventLoopGroup IO =
             new NioEventLoopGroup(1, new DefaultThreadFactory("node-connections", true));
 
-    private static final Request.Hello OLDEST =
+    static final Request.Hello OLDEST =
             new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.VERSION);
 
     private final BlockingQueue<Push> pushes = new LinkedBlockingQueue<>();

@@ -5,23 +5,32 @@ import io.raftlock.protocol.MemberAddresses;
 
 import java.nio.file.Path;
 
-/** What is fixed about one node of a cluster. All addresses are on 127.0.0.1. */
-public record NodeSpec(String id, int raftPort, int clientPort, int adminPort, Path folder) {
+/**
+ * What is fixed about one node of a cluster.
+ *
+ * @param host of all its addresses: 127.0.0.1, or a name for it
+ */
+public record NodeSpec(
+        String id, String host, int raftPort, int clientPort, int adminPort, Path folder) {
     static final String HOST = "127.0.0.1";
 
     /** Lays out a node on free ports. */
     public static NodeSpec on(LoopbackPorts ports, String id, Path folder) {
-        return new NodeSpec(id, ports.next(), ports.next(), ports.next(), folder);
+        return on(HOST, ports, id, folder);
+    }
+
+    static NodeSpec on(String host, LoopbackPorts ports, String id, Path folder) {
+        return new NodeSpec(id, host, ports.next(), ports.next(), ports.next(), folder);
     }
 
     /** Returns the address for clients. */
     public String clientAddress() {
-        return HOST + ":" + clientPort;
+        return host + ":" + clientPort;
     }
 
     /** Returns the address for the other members. */
     public String raftAddress() {
-        return HOST + ":" + raftPort;
+        return host + ":" + raftPort;
     }
 
     /** Returns the addresses under which the cluster knows the node as a member. */
@@ -31,7 +40,7 @@ public record NodeSpec(String id, int raftPort, int clientPort, int adminPort, P
 
     /** Returns the address that serves metrics. */
     public String adminAddress() {
-        return HOST + ":" + adminPort;
+        return host + ":" + adminPort;
     }
 
     /** Returns the folder that the node keeps its state in. */

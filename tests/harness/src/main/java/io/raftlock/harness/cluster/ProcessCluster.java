@@ -36,11 +36,13 @@ public final class ProcessCluster implements AutoCloseable {
     private final Distribution distribution = Distribution.find();
     private final LoopbackPorts ports = new LoopbackPorts();
     private final List<NodeProcess> nodes = new CopyOnWriteArrayList<>();
+    private final String host;
     private final Path folder;
     private final List<String> yaml;
     private final List<String> jvmFlags;
 
-    private ProcessCluster(Path folder, List<String> yaml, List<String> jvmFlags) {
+    private ProcessCluster(String host, Path folder, List<String> yaml, List<String> jvmFlags) {
+        this.host = host;
         this.folder = folder.toAbsolutePath().normalize();
         this.yaml = List.copyOf(yaml);
         this.jvmFlags = List.copyOf(jvmFlags);
@@ -60,7 +62,12 @@ public final class ProcessCluster implements AutoCloseable {
     /** As {@link #layOut(Path, int, List)}, with other flags for the nodes' JVMs. */
     public static ProcessCluster layOut(
             Path folder, int size, List<String> yaml, List<String> jvmFlags) {
-        ProcessCluster cluster = new ProcessCluster(folder, yaml, jvmFlags);
+        return layOut(NodeSpec.HOST, folder, size, yaml, jvmFlags);
+    }
+
+    static ProcessCluster layOut(
+            String host, Path folder, int size, List<String> yaml, List<String> jvmFlags) {
+        ProcessCluster cluster = new ProcessCluster(host, folder, yaml, jvmFlags);
         List<NodeSpec> specs = new ArrayList<>();
         for (int i = 1; i <= size; i++) {
             specs.add(cluster.spec(i));
@@ -84,7 +91,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     private NodeSpec spec(int number) {
         String id = "n" + number;
-        return NodeSpec.on(ports, id, folder.resolve(id));
+        return NodeSpec.on(host, ports, id, folder.resolve(id));
     }
 
     private NodeProcess add(NodeSpec spec, List<NodeSpec> members) {
@@ -178,7 +185,7 @@ public final class ProcessCluster implements AutoCloseable {
     private Optional<NodeStatus> agreement() {
         long start = System.nanoTime();
         // Wait for a slow digest: a retry would get it from the cache, and hide how long it took.
-        ClusterStatus status = ClusterStatus.of(runningEndpoints(), ANSWER_BOUND);
+        ClusterStatus status = ClusterStatus.of(runningEndpoints(), ANSWER_BOUND, null);
         if (status.isInSync()) {
             return Optional.of(status.nodes().get(0));
         }

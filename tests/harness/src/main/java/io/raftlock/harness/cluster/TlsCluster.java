@@ -19,14 +19,22 @@ public final class TlsCluster implements AutoCloseable {
     private static final Duration BOUND = Duration.ofMinutes(3);
 
     private final ProcessCluster cluster;
+    private final String host;
     private final Path files;
     private final String secret = UUID.randomUUID().toString();
 
     /** Starts nothing yet. What the folder had is deleted. */
     public TlsCluster(Path folder, int size, List<String> jvmFlags) {
+        this(NodeSpec.HOST, folder, size, jvmFlags);
+    }
+
+    /** The nodes know each other by this host, and their certificate names no other. */
+    TlsCluster(String host, Path folder, int size, List<String> jvmFlags) {
+        this.host = host;
         files = folder.toAbsolutePath().resolve("tls");
         cluster =
                 ProcessCluster.layOut(
+                        host,
                         folder,
                         size,
                         List.of(
@@ -44,21 +52,23 @@ public final class TlsCluster implements AutoCloseable {
      * Makes certificates, also one for the user "client", starts the nodes and waits for a leader.
      */
     public void start() {
-        run(
-                Stream.of(
-                        "certs",
-                        "--out",
-                        files.toString(),
-                        "node=" + NodeSpec.HOST,
-                        "--client",
-                        "client"));
+        run(Stream.of("certs", "--out", files.toString(), "node=" + host, "--client", "client"));
         nodes().forEach(NodeProcess::start);
         command("status", "--wait", "150s");
     }
 
     /** Replaces the nodes' certificate and key. */
     public void renewCertificate() {
-        run(Stream.of("certs", "--out", files.toString(), "node=" + NodeSpec.HOST));
+        issueCertificate(files, host);
+    }
+
+    /**
+     * Writes node.pem and node.key into a folder, and ca.pem unless it has one.
+     *
+     * @param hosts the names and addresses in the certificate, separated by commas
+     */
+    public static void issueCertificate(Path folder, String hosts) {
+        run(Stream.of("certs", "--out", folder.toString(), "node=" + hosts));
     }
 
     /** Runs a command as an administrator, and returns the last line that it has printed. */
