@@ -14,6 +14,13 @@ final class Backlog {
      */
     private static final int RESERVED_BYTES = 64 << 10;
 
+    /**
+     * The total from which the reserve is smaller, as thousands of reserves would fill the heap.
+     */
+    private static final int CROWDED_BYTES = 64 << 20;
+
+    private static final int CROWDED_RESERVED_BYTES = 4 << 10;
+
     /** A connection that has used up its reserve can still run one plan of this size at a time. */
     private static final int SMALL_PLAN_BYTES = 2 << 10;
 
@@ -42,6 +49,10 @@ final class Backlog {
         return COMMAND_BYTES + command.words().size() * WORD_BYTES + command.bytes();
     }
 
+    private int reserveBytes() {
+        return totalBytes < CROWDED_BYTES ? RESERVED_BYTES : CROWDED_RESERVED_BYTES;
+    }
+
     /** The share of one connection. */
     final class Share {
         private int commands;
@@ -60,7 +71,7 @@ final class Backlog {
          */
         void addPlan(long size) {
             if (size > SMALL_PLAN_BYTES
-                    && bytes + size > RESERVED_BYTES
+                    && bytes + size > reserveBytes()
                     && totalBytes + size > MAX_BYTES) {
                 throw new Refusal(NODE_FULL.line());
             }
@@ -79,7 +90,7 @@ final class Backlog {
                     || bytes + size > MAX_BYTES_PER_CONNECTION) {
                 return CONNECTION_FULL;
             }
-            if (bytes + size > RESERVED_BYTES && totalBytes + size > MAX_BYTES) {
+            if (bytes + size > reserveBytes() && totalBytes + size > MAX_BYTES) {
                 return NODE_FULL;
             }
             commands++;

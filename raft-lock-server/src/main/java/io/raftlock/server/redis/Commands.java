@@ -190,10 +190,12 @@ final class Commands {
             case "CLUSTER", "READONLY", "ASKING" ->
                     throw new Refusal(
                             "ERR raft-lock has no cluster mode: use the nodes as Sentinels, or one of them as a single Redis server");
-            default ->
-                    throw KeyCalls.isAllowedInScripts(command)
-                            ? KeyCalls.onlyInScripts(command)
-                            : Refusal.notALockCommand(words.get(0));
+            default -> {
+                shared.metrics().recordUnsupportedCommand(host(), command);
+                throw KeyCalls.isAllowedInScripts(command)
+                        ? KeyCalls.onlyInScripts(command)
+                        : Refusal.notALockCommand(words.get(0));
+            }
         };
     }
 

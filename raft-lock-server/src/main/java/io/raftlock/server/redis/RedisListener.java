@@ -33,9 +33,8 @@ import java.util.concurrent.TimeUnit;
 
 /** The port for Redis clients. One thread owns all of its state. */
 public final class RedisListener implements AutoCloseable {
-    private static final int MAX_CONNECTIONS = 4_096;
     private static final int MAX_LARGE_COMMANDS = 256;
-    private static final int ACCEPT_BACKLOG = 1_024;
+    private static final int ACCEPT_BACKLOG = 4_096;
     private static final long SESSION_TTL_MILLIS = 10_000;
     private static final long STOP_TIMEOUT_MILLIS = 1_000;
 
@@ -63,7 +62,7 @@ public final class RedisListener implements AutoCloseable {
         int maxConnections = config.limits().connections();
         connectionLimit =
                 new ConnectionLimit(
-                        Math.min(MAX_CONNECTIONS, maxConnections),
+                        maxConnections,
                         RedisConnection.CLOSE_LOG,
                         FileDescriptors.Use.GATEWAY::admit);
         EventLoop loop = loops.next();
@@ -93,11 +92,7 @@ public final class RedisListener implements AutoCloseable {
                         nodeConfig.get(ConfigKeys.REDIS_DATABASES));
         openConnections =
                 new OpenConnections(
-                        node,
-                        connector,
-                        upstreams,
-                        shared.service().master(),
-                        Math.min(MAX_CONNECTIONS, maxConnections) / 2);
+                        node, connector, upstreams, shared.service().master(), maxConnections / 2);
     }
 
     /**

@@ -14,12 +14,31 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import java.util.regex.Pattern;
 
 /** The metrics of the Redis port. Written by the port's thread, and read by any thread. */
 final class RedisMetrics implements MeterBinder {
     private static final Logger LOG = LoggerFactory.getLogger(RedisMetrics.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_WARNINGS_PER_INTERVAL = 10;
+
+    /**
+     * The usual commands on data that the port does not serve. Other unknown commands are not
+     * logged, because clients try many while they connect.
+     */
+    private static final Pattern DATA_COMMANDS =
+            Pattern.compile(
+                    """
+                    P?SETEX | MSET | GETEX | GETSET | APPEND | STRLEN | (GET|SET)(BIT|RANGE)
+                    | H?INCR(BY|BYFLOAT)? | DECR(BY)? | BIT(COUNT|FIELD)
+                    | KEYS | [HSZ]?SCAN | TYPE | RENAME(NX)? | PERSIST | P?EXPIREAT | FLUSH(DB|ALL)
+                    | H(SET|SETNX|MSET|MGET|GETALL|DEL|KEYS|VALS|LEN)
+                    | B?[LR](PUSH|POP|POPLPUSH|MOVE) | L(RANGE|LEN|INDEX|REM|SET|TRIM)
+                    | S(ADD|REM|POP|CARD|MEMBERS|M?ISMEMBER|RANDMEMBER)
+                    | Z(ADD|CARD|COUNT|INCRBY|SCORE|RANK|(REM|REV|RANGE|POP)[A-Z]{0,12})
+                    | X(ADD|READ|READGROUP|RANGE|GROUP) | PF(ADD|COUNT) | GEO(ADD|SEARCH) | PUBLISH
+                    """,
+                    Pattern.COMMENTS);
 
     // The number of commands with each outcome.
     final AtomicLong done = new AtomicLong();
@@ -34,6 +53,7 @@ final class RedisMetrics implements MeterBinder {
     private final Set<String> loggedReasons = new HashSet<>();
 
     private long intervalStartNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
+    private long dataWarningNanos = intervalStartNanos;
 
     RedisMetrics(IntSupplier connections) {
         this.connections = connections;
@@ -63,6 +83,22 @@ final class RedisMetrics implements MeterBinder {
                     refusal instanceof UnsupportedScript ? "script" : "command",
                     host,
                     OneLine.of(reason));
+        }
+    }
+
+    /**
+     * Logs a data command, at most once a minute. Its sender probably reads from this port too,
+     * which looks like an empty Redis and causes no error.
+     */
+    void recordUnsupportedCommand(String host, String upperCaseName) {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - dataWarningNanos >= WARNING_INTERVAL_NANOS
+                && DATA_COMMANDS.matcher(upperCaseName).matches()) {
+            dataWarningNanos = nowNanos;
+            LOG.warn(
+                    "Redis port: {} sent the data command {}, but this port serves only locks and its reads find no data: keep data on Redis with a separate client; for Spring Boot, see docs/integrations/redisson.md",
+                    host,
+                    upperCaseName);
         }
     }
 

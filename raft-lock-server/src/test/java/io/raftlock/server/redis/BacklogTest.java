@@ -29,6 +29,18 @@ class BacklogTest {
     }
 
     @Test
+    void theReservesOfTenThousandConnectionsFitIntoTheDefaultHeap() {
+        long commands = 0;
+        for (int connection = 0; connection < 10_000; connection++) {
+            int accepted = fill(backlog.new Share());
+            assertThat(accepted).isPositive();
+            commands += accepted;
+        }
+
+        assertThat(commands * SET).isLessThan(128 << 20);
+    }
+
+    @Test
     void aFullConnectionHasRoomAgainAfterAReply() {
         Backlog.Share share = backlog.new Share();
 

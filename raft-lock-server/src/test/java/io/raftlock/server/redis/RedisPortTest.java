@@ -3,6 +3,9 @@ package io.raftlock.server.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.sun.management.UnixOperatingSystemMXBean;
 
 import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.FencingToken;
@@ -11,12 +14,14 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TokenStatus;
 import io.raftlock.harness.host.Await;
 import io.raftlock.server.LocalCluster;
+import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -194,6 +200,67 @@ class RedisPortTest {
                     assertThat(brief.run("EXISTS none")).isEqualTo(0L);
                 }
             }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void thePortServesAsManyConnectionsAsConfigured(@TempDir Path folder) throws IOException {
+        int limit = 4_200;
+        UnixOperatingSystemMXBean system =
+                ManagementFactory.getPlatformMXBean(UnixOperatingSystemMXBean.class);
+        assumeTrue(system.getMaxFileDescriptorCount() >= 16_384, "needs 16,384 file descriptors");
+        List<RespClient> fleet = new ArrayList<>();
+        try (LocalCluster large =
+                LocalCluster.in(folder)
+                        .withRedisPort()
+                        .settings("limits: {connections: %d}".formatted(limit))
+                        .start()) {
+            for (int i = 0; i < limit; i++) {
+                fleet.add(RespClient.to(large, 0));
+                assertThat(fleet.get(i).run("AUTH secret")).isEqualTo("+OK");
+            }
+
+            try (RespClient surplus = RespClient.to(large, 0)) {
+                assertThat(surplus.read()).isEqualTo("-ERR max number of clients reached");
+            }
+        } finally {
+            for (RespClient client : fleet) {
+                client.close();
+            }
+        }
+    }
+
+    @Test
+    void dataCommandsAreLoggedOnceButHandshakesAndLockReadsAreNot(@TempDir Path folder)
+            throws IOException {
+        try (LocalCluster own = LocalCluster.in(folder).withRedisPort().start();
+                RespClient client = RespClient.to(own, 0);
+                LogLines log = new LogLines(RedisMetrics.class)) {
+            for (String harmless :
+                    List.of(
+                            "COMMAND DOCS",
+                            "CONFIG GET timeout",
+                            "CLIENT MAINT_NOTIFICATIONS ON",
+                            "CLUSTER NODES",
+                            "SUBSCRIBE __Booksleeve_MasterChanged",
+                            "TIME",
+                            "WAIT 0 0",
+                            "GET lock",
+                            "EXISTS lock",
+                            "HEXISTS lock owner")) {
+                client.run(harmless);
+            }
+            assertThat(log.lines()).isEmpty();
+
+            client.run("hgetall session:7");
+            client.run("LPUSH jobs 1");
+
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains("127.0.0.1 sent the data command HGETALL")
+                    .doesNotContain("session:7");
         }
     }
 
