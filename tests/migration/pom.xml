@@ -11,6 +11,7 @@
   <name>raft-lock-migration-tests</name>
   <description>Runs the manual's migration recipes with the libraries that they migrate from.</description>
   <properties>
+    <lock4j.version>2.2.7</lock4j.version>
     <maven.deploy.skip>true</maven.deploy.skip>
     <other-redisson.phase>test</other-redisson.phase>
     <other-redisson.version>3.15.6</other-redisson.version>
@@ -43,7 +44,19 @@
     <dependency>
       <groupId>com.baomidou</groupId>
       <artifactId>lock4j-core</artifactId>
-      <version>2.2.7</version>
+      <version>${lock4j.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.baomidou</groupId>
+      <artifactId>lock4j-redisson-spring-boot-starter</artifactId>
+      <version>${lock4j.version}</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -86,10 +99,37 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- For lock4j. -->
+      <groupId>org.redisson</groupId>
+      <artifactId>redisson-spring-boot-starter</artifactId>
+      <version>${redisson.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.springframework.data</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot</artifactId>
       <version>${spring-boot3.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot3.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.data</groupId>
+      <artifactId>spring-data-redis</artifactId>
+      <version>3.5.3</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -110,7 +150,8 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
-            <d>org.springframework.boot:spring-boot</d>
+            <d>com.baomidou:lock4j-redisson-spring-boot-starter</d>
+            <d>org.redisson:redisson-spring-boot-starter</d>
           </ignoredUnusedDeclaredDependencies>
           <ignoredUsedUndeclaredDependencies combine.children="append">
             <d>org.springframework:*</d>

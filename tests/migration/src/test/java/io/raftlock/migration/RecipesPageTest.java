@@ -20,6 +20,8 @@ class RecipesPageTest {
         "docs/integrations/switching.md, SwitchingKeys",
         "docs/integrations/switching.md, BothLockProviders",
         "docs/integrations/redisson.md, RedissonTokens",
+        "docs/integrations/redisson.md, LockClient",
+        "docs/integrations/redisson.md, StagedExecutor",
         "docs/integrations/coming-from.md, RaftLockExecutor"
     })
     void thePageHasTheTestedCode(String page, String type) throws IOException {
