@@ -93,6 +93,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.redisson</groupId>
       <artifactId>redisson</artifactId>
       <version>${redisson.version}</version>
@@ -151,6 +156,7 @@
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
             <d>com.baomidou:lock4j-redisson-spring-boot-starter</d>
+            <d>org.postgresql:postgresql</d>
             <d>org.redisson:redisson-spring-boot-starter</d>
           </ignoredUnusedDeclaredDependencies>
           <ignoredUsedUndeclaredDependencies combine.children="append">
@@ -173,7 +179,7 @@
             </goals>
             <phase>${other-redisson.phase}</phase>
             <configuration>
-              <groups>every-redisson</groups>
+              <groups>every-redisson &amp; !fenced</groups>
               <reportNameSuffix>${other-redisson.version}</reportNameSuffix>
               <classpathDependencyExcludes>org.redisson:redisson</classpathDependencyExcludes>
               <additionalClasspathDependencies>

@@ -42,6 +42,7 @@ final class Branch {
     private final @Nullable Change[] changes = new Change[KeyTransaction.MAX_KEYS];
 
     private @Nullable Change receipt;
+    private LuaValues.@Nullable Token promisedToken;
     private boolean hasPublished;
     private Guard assumptions;
 
@@ -72,10 +73,18 @@ final class Branch {
                 netChanges.add(change);
             }
         }
+        if (promisedToken != null && !addsHold(changes[promisedToken.key()])) {
+            throw new UnsupportedScript("increments a token counter without acquiring its lock");
+        }
         if (receipt != null) {
             netChanges.add(receipt);
         }
         return netChanges;
+    }
+
+    private static boolean addsHold(@Nullable Change change) {
+        return change != null
+                && (change.action() == Action.TAKE_COUNTED || change.action() == Action.INCREMENT);
     }
 
     private void requireValidCount(Change change) {
@@ -264,6 +273,12 @@ final class Branch {
     /** Creates or changes the count of a key that has not changed yet. An expiry must follow. */
     void count(int key, Action action, Bytes field) {
         changes[key] = new Change(key, action, field, NO_EXPIRY);
+    }
+
+    /** Returns a key's token. Only its holder may learn it, so this branch must add a hold. */
+    LuaValues.Token tokenOfAcquire(int key) {
+        promisedToken = new LuaValues.Token(key, new Reply.Int(0));
+        return promisedToken;
     }
 
     void publish() {

@@ -187,6 +187,11 @@ final class Commands {
             case "INFO" -> Task.done(new Reply.Bulk(ServerInfo.INFO));
             case "ROLE" -> Task.done(ServerInfo.ROLE);
             case "QUIT" -> Task.exclusive(this::quit);
+            // Where these work, Redisson 3.37 and later resend acquires, and each copy counts.
+            case "WAIT", "WAITAOF" ->
+                    throw new Refusal(
+                            "ERR unknown command '%s': a majority has stored each change before its reply, so leave the command out"
+                                    .formatted(command));
             case "CLUSTER", "READONLY", "ASKING" ->
                     throw new Refusal(
                             "ERR raft-lock has no cluster mode: use the nodes as Sentinels, or one of them as a single Redis server");

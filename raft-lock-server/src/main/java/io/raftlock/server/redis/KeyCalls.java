@@ -172,7 +172,7 @@ final class KeyCalls {
 
     private Object token() {
         requireCount(3, 3);
-        return hasValue(key(1), word(2)) ? new LuaValues.Token(key(1)) : false;
+        return hasValue(key(1), word(2)) ? new LuaValues.Token(key(1), Reply.NIL) : false;
     }
 
     private Object set() {

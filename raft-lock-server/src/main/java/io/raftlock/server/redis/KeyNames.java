@@ -27,6 +27,10 @@ record KeyNames(int database) {
             throw Refusal.byPolicy(
                     "this key has the form of Redisson's unlock receipts, so it cannot name a lock: use another key");
         }
+        if (RedissonNames.isTokenCounter(key)) {
+            throw Refusal.byPolicy(
+                    "getToken() and other uses of a fenced lock's counter could give a paused holder its successor's token: keep the token that lockAndGetToken or tryLockAndGetToken returns");
+        }
         String prefix = database == 0 ? "" : "redis-db" + database + "/";
         try {
             return new LockName(prefix + text(key));

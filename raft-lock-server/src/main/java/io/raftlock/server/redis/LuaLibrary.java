@@ -76,6 +76,9 @@ final class LuaLibrary {
         if (!keys.isEmpty() && ReleaseCalls.isBookkeeping(command, arguments)) {
             return new ReleaseCalls(branch, keys.get(0)).run(command, arguments);
         }
+        if (FencedCalls.isFencedAcquire(keys)) {
+            return new FencedCalls(branch, keys.get(0), keys.get(1)).run(command, arguments);
+        }
         KeyCalls.requireAllowedInScripts(command);
         return new KeyCalls(branch, arguments).run();
     }

@@ -115,8 +115,12 @@ final class LuaValues {
     /** A list to which a script can only append; see {@link Renewal}. */
     record AppendOnly(Table table) {}
 
-    /** The fencing token of a key. */
-    record Token(int key) {}
+    /**
+     * The fencing token of a key.
+     *
+     * @param ifMissing the reply if the key has no valid token, as after a restore
+     */
+    record Token(int key, Reply ifMissing) {}
 
     /** Converts a value as {@code tonumber} does, returning {@link #NIL} if it is not numeric. */
     static Object toNumber(Object value) {

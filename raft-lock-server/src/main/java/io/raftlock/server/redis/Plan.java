@@ -135,7 +135,7 @@ final class Plan {
             return result -> new Reply.Int(ttl.resolve(result.keys().get(ttl.key()).ttlMillis()));
         }
         if (value instanceof LuaValues.Token token) {
-            return result -> tokenOf(result.keys().get(token.key()));
+            return result -> tokenOf(result.keys().get(token.key()), token.ifMissing());
         }
         if (value instanceof LuaValues.Table table) {
             replyElements += table.length();
@@ -190,8 +190,8 @@ final class Plan {
         };
     }
 
-    private static Reply tokenOf(KeyResult.Key key) {
-        return key.token() == 0 ? Reply.NIL : new Reply.Int(key.token());
+    private static Reply tokenOf(KeyResult.Key key, Reply ifMissing) {
+        return key.token() == 0 ? ifMissing : new Reply.Int(key.token());
     }
 
     private static Reply constant(Object value) {

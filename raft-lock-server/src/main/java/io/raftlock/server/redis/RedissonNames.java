@@ -9,6 +9,7 @@ import java.util.List;
 final class RedissonNames {
     private static final String CHANNEL = "redisson_lock__channel:";
     private static final String RECEIPT = "redisson_unlock_latch:";
+    private static final String TOKEN_COUNTER = "redisson_lock_token:";
 
     private RedissonNames() {}
 
@@ -34,6 +35,14 @@ final class RedissonNames {
 
     static boolean isReceiptOf(String key, String word) {
         return word.startsWith(RECEIPT + withBraces(key) + ":");
+    }
+
+    static boolean isTokenCounter(String word) {
+        return word.startsWith(TOKEN_COUNTER) && word.contains("{");
+    }
+
+    static boolean isTokenCounterOf(String key, String word) {
+        return isTokenCounter(word) && word.equals(TOKEN_COUNTER + withBraces(key));
     }
 
     private static String withBraces(String key) {

@@ -12,7 +12,7 @@ class Refusal extends RuntimeException {
     static final String POLICY = "REFUSED ";
 
     static final String OTHER_KINDS =
-            "for fair, fenced and read-write locks and for semaphores, use the Java client";
+            "in Redisson, change getFairLock to getLock if you need only exclusion; for fair order, read-write locks and semaphores, use the Java client";
 
     private static final long serialVersionUID = 1;
 

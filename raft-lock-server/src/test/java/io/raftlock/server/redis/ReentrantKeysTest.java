@@ -160,6 +160,19 @@ class ReentrantKeysTest {
                 .startsWith("-REFUSED unsupported script");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "return redis.call('incr', KEYS[2])",
+                "redis.call('expire', KEYS[1], 9) return redis.call('incr', KEYS[2])",
+                "return redis.call('get', KEYS[2])"
+            })
+    void aTokenCounterServesOnlyAnAcquire(String script) throws IOException {
+        assertThat(redis.call("EVAL", script, "2", "a", "redisson_lock_token:{a}"))
+                .asString()
+                .startsWith("-REFUSED");
+    }
+
     @Test
     void aSubscriberHearsOfEachReleaseAndGetsReminders() throws IOException {
         String channel = "redisson_lock__channel:{awaited}";

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.guard.ColumnGuard;
+import io.raftlock.client.guard.StaleTokenException;
 import io.raftlock.harness.cluster.LeastRightsCluster;
 import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
@@ -21,18 +24,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.redisson.Redisson;
+import org.redisson.api.RFencedLock;
 import org.redisson.api.RFuture;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
+import org.redisson.client.RedisTimeoutException;
 import org.redisson.config.Config;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +54,10 @@ class RedissonTest {
     private static final Duration BOUND = Duration.ofSeconds(90);
     private static final String ADDRESS = "RAFT_LOCK_REDIS_ADDRESS";
     private static final String EVERY_VERSION = "every-redisson";
+
+    /** The oldest version has no RFencedLock, so no method or lambda may take one. */
+    private static final String FENCED = "fenced";
+
     private static final LoopbackPorts PORTS = new LoopbackPorts();
 
     @AutoClose private static ProcessCluster cluster;
@@ -168,15 +182,102 @@ class RedissonTest {
                         write ->
                                 assertThatThrownBy(write)
                                         .hasMessageContaining("use the Java client"));
+        assertThatThrownBy(writes.get(0)).hasMessageContaining("change getFairLock to getLock");
         assertThat(redisson.getLock("other").isLocked()).isFalse();
     }
 
     @Test
-    void soDoesAFencedLock() throws IOException {
-        RLock lock = connect(single(cluster.awaitLeader(BOUND))).getFencedLock("fenced");
+    @Tag(EVERY_VERSION)
+    @Tag(FENCED)
+    void aFencedLockTakesTurnsWithAJavaHolderUnderRisingTokens() throws Exception {
+        RedissonClient redisson = connect(sentinels());
+        RFencedLock lock = redisson.getFencedLock("fenced");
+        try (RaftLockClient java = javaClient()) {
+            LockGrant first = java.lock("fenced").acquire();
+            assertThat(lock.tryLockAndGetToken()).as("a hold without an expiry").isNull();
+            assertThat(lock.tryLockAndGetToken(200, TimeUnit.MILLISECONDS)).isNull();
+            assertThat(lock.tryLock()).isFalse();
+            RFuture<Long> waiter = lock.lockAndGetTokenAsync();
+            first.release();
 
-        assertThatThrownBy(lock::tryLock).hasMessageContaining("use the Java client");
-        assertThat(lock.isLocked()).isFalse();
+            long token = waiter.get(BOUND.toSeconds(), TimeUnit.SECONDS);
+            assertThat(token)
+                    .isGreaterThan(first.token().value())
+                    .isEqualTo(RedissonTokens.of(redisson, lock));
+            assertThat(lock.lockAndGetToken()).as("on re-entry").isEqualTo(token);
+            assertThat(lock.tryLock()).isTrue();
+            assertThat(lock.getHoldCount()).isEqualTo(3);
+            assertThat(connect(sentinels()).getFencedLock("fenced").tryLockAndGetToken()).isNull();
+            for (int holds = 3; holds > 0; holds--) {
+                assertThat(java.lock("fenced").tryLock()).isFalse();
+                lock.unlock();
+            }
+
+            assertThat(java.lock("fenced").acquire().token().value()).isGreaterThan(token);
+        }
+    }
+
+    /** Uses PostgreSQL if RAFT_LOCK_POSTGRESQL is set, else H2. */
+    @Test
+    @Tag(EVERY_VERSION)
+    @Tag(FENCED)
+    void aGuardRejectsAFencedLocksHolderThatPausedBeyondItsLease() throws Exception {
+        RFencedLock paused = connect(sentinels()).getFencedLock("account");
+        RFencedLock successor = connect(sentinels()).getFencedLock("account");
+        ColumnGuard guard = new ColumnGuard("account", "id", "fence");
+        String url = System.getenv().getOrDefault("RAFT_LOCK_POSTGRESQL", "jdbc:h2:mem:");
+        try (Connection database = DriverManager.getConnection(url);
+                Statement sql = database.createStatement()) {
+            sql.execute("CREATE TEMPORARY TABLE account (id INT, balance INT, fence BIGINT)");
+            sql.execute("INSERT INTO account VALUES (7, 0, 0)");
+            FencingToken old = new FencingToken(paused.tryLockAndGetToken(0, 1, TimeUnit.SECONDS));
+            guard.updateOrThrow(database, old, 7, "balance = 1");
+
+            FencingToken next =
+                    new FencingToken(
+                            successor.tryLockAndGetToken(BOUND.toSeconds(), TimeUnit.SECONDS));
+            guard.updateOrThrow(database, next, 7, "balance = 2");
+
+            assertThatThrownBy(() -> guard.updateOrThrow(database, old, 7, "balance = 3"))
+                    .isInstanceOf(StaleTokenException.class);
+            assertThat(paused.getTokenAsync().toCompletableFuture())
+                    .failsWithin(BOUND)
+                    .withThrowableThat()
+                    .withMessageContaining("lockAndGetToken or tryLockAndGetToken");
+            try (ResultSet row = sql.executeQuery("SELECT balance FROM account")) {
+                assertThat(row.next()).isTrue();
+                assertThat(row.getInt(1)).isEqualTo(2);
+            }
+        }
+    }
+
+    /** Redisson would resend both if the port knew WAIT, and each acquire would count. */
+    @Test
+    void aDelayedAcquireOrUnlockIsNotResent() throws Exception {
+        String address = cluster.awaitLeader(BOUND).environment().get(ADDRESS);
+        try (DelayingProxy proxy = new DelayingProxy(URI.create("redis://" + address).getPort())) {
+            // As in Sentinel mode, and unlike with a single server, Redisson probes WAIT.
+            RLock lock =
+                    connect(
+                                    "masterSlaveServersConfig: {masterAddress: 'redis://%s', readMode: MASTER}"
+                                            .formatted(proxy.address()))
+                            .getLock("delayed");
+            Runnable acquire = () -> lock.lock(1, TimeUnit.HOURS);
+            acquire.run();
+            acquire.run();
+            lock.unlock();
+
+            assertThat(copiesSentWhileDelayed(proxy, acquire)).isEqualTo(1);
+            Await.until("the acquire has counted once", BOUND, () -> lock.getHoldCount() == 2);
+            assertThat(copiesSentWhileDelayed(proxy, lock::unlock)).isEqualTo(1);
+            Await.until("the unlock has counted once", BOUND, () -> lock.getHoldCount() == 1);
+        }
+    }
+
+    private static int copiesSentWhileDelayed(DelayingProxy proxy, Runnable call) {
+        proxy.hold();
+        assertThatThrownBy(call::run).isInstanceOf(RedisTimeoutException.class);
+        return proxy.release();
     }
 
     @Test
@@ -247,6 +348,7 @@ class RedissonTest {
             RFuture<Void> waiter = lock.lockAsync(1L << 40);
             lock.unlock();
             waiter.get(BOUND.toSeconds(), TimeUnit.SECONDS);
+            assertThat(redisson.getFencedLock("app/fenced").lockAndGetToken()).isPositive();
             lock.unlockAsync(1L << 40).get(BOUND.toSeconds(), TimeUnit.SECONDS);
             assertThat(secured.denials()).isEmpty();
 
