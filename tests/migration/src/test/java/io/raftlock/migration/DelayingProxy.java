@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -59,15 +60,26 @@ final class DelayingProxy implements AutoCloseable {
         try (from;
                 to) {
             InputStream in = from.getInputStream();
+            // Reading goes on meanwhile, so that a copy on the same connection is counted too.
+            CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-                if (new String(buffer, 0, length, StandardCharsets.US_ASCII).contains("\nEVAL")) {
+                byte[] bytes = Arrays.copyOf(buffer, length);
+                if (new String(bytes, StandardCharsets.US_ASCII).contains("\nEVAL")) {
                     scripts.incrementAndGet();
-                    gate.join();
+                    written = CompletableFuture.allOf(written, gate);
                 }
-                to.getOutputStream().write(buffer, 0, length);
+                written = written.thenRun(() -> write(to, bytes));
             }
         } catch (IOException ignored) {
             // One side has closed its connection, and now both are closed.
+        }
+    }
+
+    private static void write(Socket to, byte[] bytes) {
+        try {
+            to.getOutputStream().write(bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -194,7 +194,9 @@ class RedissonTest {
         RFencedLock lock = redisson.getFencedLock("fenced");
         try (RaftLockClient java = javaClient()) {
             LockGrant first = java.lock("fenced").acquire();
-            assertThat(lock.tryLockAndGetToken(0, TimeUnit.SECONDS)).as("a hold without an expiry").isNull();
+            assertThat(lock.tryLockAndGetToken(0, TimeUnit.SECONDS))
+                    .as("a hold without an expiry")
+                    .isNull();
             assertThat(lock.tryLockAndGetToken(200, TimeUnit.MILLISECONDS)).isNull();
             assertThat(lock.tryLock()).isFalse();
             RFuture<Long> waiter = lock.lockAndGetTokenAsync();
@@ -207,7 +209,11 @@ class RedissonTest {
             assertThat(lock.lockAndGetToken()).as("on re-entry").isEqualTo(token);
             assertThat(lock.tryLock()).isTrue();
             assertThat(lock.getHoldCount()).isEqualTo(3);
-            assertThat(connect(sentinels()).getFencedLock("fenced").tryLockAndGetToken(0, TimeUnit.SECONDS)).isNull();
+            assertThat(
+                            connect(sentinels())
+                                    .getFencedLock("fenced")
+                                    .tryLockAndGetToken(0, TimeUnit.SECONDS))
+                    .isNull();
             for (int holds = 3; holds > 0; holds--) {
                 assertThat(java.lock("fenced").tryLock()).isFalse();
                 lock.unlock();
