@@ -170,9 +170,6 @@ class RedissonTest {
                         () -> redisson.getFairLock("other").tryLock(),
                         () -> redisson.getReadWriteLock("other").readLock().tryLock(),
                         () -> redisson.getReadWriteLock("other").writeLock().tryLock(),
-                        () -> redisson.getSemaphore("other").trySetPermits(2),
-                        () -> redisson.getSemaphore("other").tryAcquire(),
-                        () -> redisson.getPermitExpirableSemaphore("other").trySetPermits(2),
                         () -> redisson.getCountDownLatch("other").trySetCount(2),
                         () -> redisson.getMap("other").put("k", "v"),
                         () -> redisson.getMap("other").fastPut("k", "v"));
@@ -183,6 +180,24 @@ class RedissonTest {
                                 assertThatThrownBy(write)
                                         .hasMessageContaining("use the Java client"));
         assertThatThrownBy(writes.get(0)).hasMessageContaining("change getFairLock to getLock");
+        assertThat(redisson.getLock("other").isLocked()).isFalse();
+    }
+
+    /** Not for every version: in 3.34, a semaphore's call never returns after any error reply. */
+    @Test
+    void soDoSemaphores() throws IOException {
+        RedissonClient redisson = connect(single(cluster.awaitLeader(BOUND)));
+        List<ThrowingCallable> writes =
+                List.of(
+                        () -> redisson.getSemaphore("other").trySetPermits(2),
+                        () -> redisson.getSemaphore("other").tryAcquire(),
+                        () -> redisson.getPermitExpirableSemaphore("other").trySetPermits(2));
+
+        assertThat(writes)
+                .allSatisfy(
+                        write ->
+                                assertThatThrownBy(write)
+                                        .hasMessageContaining("use the Java client"));
         assertThat(redisson.getLock("other").isLocked()).isFalse();
     }
 
