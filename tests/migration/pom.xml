@@ -13,6 +13,7 @@
   <properties>
     <lock4j.version>2.2.7</lock4j.version>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <middle-redisson.version>3.34.1</middle-redisson.version>
     <other-redisson.phase>test</other-redisson.phase>
     <other-redisson.version>3.15.6</other-redisson.version>
   </properties>
@@ -187,6 +188,31 @@
                   <groupId>org.redisson</groupId>
                   <artifactId>redisson</artifactId>
                   <version>${other-redisson.version}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>*</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </additionalClasspathDependency>
+              </additionalClasspathDependencies>
+            </configuration>
+          </execution>
+          <execution>
+            <id>middle-redisson</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <phase>${other-redisson.phase}</phase>
+            <configuration>
+              <groups>every-redisson</groups>
+              <reportNameSuffix>${middle-redisson.version}</reportNameSuffix>
+              <classpathDependencyExcludes>org.redisson:redisson</classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <additionalClasspathDependency>
+                  <groupId>org.redisson</groupId>
+                  <artifactId>redisson</artifactId>
+                  <version>${middle-redisson.version}</version>
                   <exclusions>
                     <exclusion>
                       <groupId>*</groupId>

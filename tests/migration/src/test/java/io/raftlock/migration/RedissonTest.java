@@ -49,7 +49,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Unchanged Redisson on three nodes. The pom repeats the tagged tests with the oldest version. */
+/** Unchanged Redisson on three nodes. The pom repeats the tagged tests with older versions. */
 class RedissonTest {
     private static final Duration BOUND = Duration.ofSeconds(90);
     private static final String ADDRESS = "RAFT_LOCK_REDIS_ADDRESS";
