@@ -127,10 +127,6 @@ record RaftLockProperties(
 
         Tls {
             bundle = unsetIfBlank(bundle);
-            authority = unsetIfBlank(authority);
-            certificate = unsetIfBlank(certificate);
-            key = unsetIfBlank(key);
-            store = unsetIfBlank(store);
             serverName = unsetIfBlank(serverName);
         }
 
@@ -145,6 +141,12 @@ record RaftLockProperties(
         }
 
         TlsOptions options(ObjectProvider<SslBundles> bundles, CertificateLocations locations) {
+            // An empty variable must not turn TLS off, or widen the trust to the JVM's CAs.
+            if (files().stream().anyMatch(String::isBlank)) {
+                throw new InvalidSecurityException(
+                        "raft-lock.tls.authority, certificate, key or store is empty: name a file, or remove the property",
+                        null);
+            }
             // Each source of certificates overrides those before it.
             TlsOptions options = TlsOptions.defaults();
             if (store != null) {

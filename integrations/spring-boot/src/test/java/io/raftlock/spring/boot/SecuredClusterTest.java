@@ -41,12 +41,12 @@ class SecuredClusterTest {
     private static final TlsCluster CLUSTER = new TlsCluster(Path.of("target", "secured"));
     private static String secret;
 
-    private final ApplicationContextRunner runner =
+    private final ApplicationContextRunner withoutTls =
             new ApplicationContextRunner()
                     .withConfiguration(AutoConfigurations.of(RaftLockAutoConfiguration.class))
-                    .withPropertyValues(
-                            "raft-lock.endpoints=" + CLUSTER.endpoints()[0],
-                            "raft-lock.tls.authority=" + CLUSTER.file("ca.pem"));
+                    .withPropertyValues("raft-lock.endpoints=" + CLUSTER.endpoints()[0]);
+    private final ApplicationContextRunner runner =
+            withoutTls.withPropertyValues("raft-lock.tls.authority=" + CLUSTER.file("ca.pem"));
 
     @BeforeAll
     static void start() {
@@ -126,10 +126,9 @@ class SecuredClusterTest {
                     "raft-lock.tls: classpath:tls/client.key cannot be used");
 
             ApplicationContextRunner withStore =
-                    runner.withClassLoader(loader)
-                            .withPropertyValues(
-                                    "raft-lock.tls.authority=",
-                                    "raft-lock.tls.store=classpath:/tls/client.p12");
+                    withoutTls
+                            .withClassLoader(loader)
+                            .withPropertyValues("raft-lock.tls.store=classpath:/tls/client.p12");
             assertIsTheUserOfTheCertificate(
                     withStore.withPropertyValues("raft-lock.tls.store-password=changeit"));
             assertStartFails(withStore, "raft-lock.tls: classpath:/tls/client.p12 cannot be used");
@@ -209,14 +208,17 @@ class SecuredClusterTest {
     }
 
     @Test
-    void blankValuesCountAsUnset() {
+    void aBlankCertificateFileDoesNotTurnTlsOff() {
+        runner.withPropertyValues(TestNode.property(), "raft-lock.tls.authority=")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("is empty"));
+    }
+
+    @Test
+    void blankCredentialsCountAsUnset() {
         runner.withPropertyValues(
                         TestNode.property(),
+                        "raft-lock.tls.enabled=false",
                         "raft-lock.tls.authority=",
-                        "raft-lock.tls.certificate=",
-                        "raft-lock.tls.key=",
-                        "raft-lock.tls.store=",
-                        "raft-lock.tls.server-name=",
                         "raft-lock.credentials.user=",
                         "raft-lock.credentials.secret=")
                 .run(context -> assertThat(work(context)).isTrue());
