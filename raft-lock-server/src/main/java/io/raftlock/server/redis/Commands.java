@@ -140,19 +140,21 @@ final class Commands {
     /**
      * Parses the next command. Must be called in arrival order.
      *
+     * @param nextCommand the name of the command after it, or empty if none has arrived
      * @throws Refusal if the command is invalid or unsupported
      */
-    Task parse(List<String> words, long arrivalNanos) {
+    Task parse(List<String> words, String nextCommand, long arrivalNanos) {
         String command = Words.upper(words.get(0));
         if (multi.isOpen() && !COMMANDS_ENDING_MULTI.contains(command)) {
             return Task.done(multi.queue(command, words));
         }
         return KeyCalls.isCommand(command)
                 ? transact(Plan.ofCommand(names, words), arrivalNanos)
-                : parseOtherCommand(command, words, arrivalNanos);
+                : parseOtherCommand(command, words, nextCommand, arrivalNanos);
     }
 
-    private Task parseOtherCommand(String command, List<String> words, long arrivalNanos) {
+    private Task parseOtherCommand(
+            String command, List<String> words, String nextCommand, long arrivalNanos) {
         return switch (command) {
             case "EVAL", "EVALSHA" ->
                     eval(command, shared.scripts().evaluator(words), arrivalNanos);
@@ -187,11 +189,7 @@ final class Commands {
             case "INFO" -> Task.done(new Reply.Bulk(ServerInfo.INFO));
             case "ROLE" -> Task.done(ServerInfo.ROLE);
             case "QUIT" -> Task.exclusive(this::quit);
-            // Where these work, Redisson 3.37 and later resend acquires, and each copy counts.
-            case "WAIT", "WAITAOF" ->
-                    throw new Refusal(
-                            "ERR unknown command '%s': a majority has stored each change before its reply, so leave the command out"
-                                    .formatted(command));
+            case "WAIT", "WAITAOF" -> Task.done(ReplicaWait.reply(command, words, nextCommand));
             case "CLUSTER", "READONLY", "ASKING" ->
                     throw new Refusal(
                             "ERR raft-lock has no cluster mode: use the nodes as Sentinels, or one of them as a single Redis server");

@@ -67,6 +67,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         long planBytes;
         long arrivalNanos;
         int count = 1;
+        String nextCommand = "";
         @Nullable Task task;
         @Nullable Reply reply;
         boolean isRefused;
@@ -131,6 +132,10 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         int size = Backlog.sizeOf(command);
         Reply backlogError = backlog.add(size);
         String name = command.words().isEmpty() ? "" : Words.upper(command.words().get(0));
+        Slot newestSlot = unansweredSlots.peekLast();
+        if (newestSlot != null) {
+            newestSlot.nextCommand = name;
+        }
         if (backlogError == null) {
             isReadingMulti =
                     name.equals("MULTI")
@@ -151,7 +156,6 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             end(backlogError);
             return;
         }
-        Slot newestSlot = unansweredSlots.peekLast();
         if (newestSlot != null && newestSlot.command == null) {
             newestSlot.count++;
             if (newestSlot.count > MAX_CONSECUTIVE_REFUSALS) {
@@ -328,7 +332,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private Task parseAndCount(Slot slot, List<String> words) {
         Function<Refusal, Reply> refusalReply = Refusal::reply;
         try {
-            Task task = commands.parse(words, slot.arrivalNanos);
+            Task task = commands.parse(words, slot.nextCommand, slot.arrivalNanos);
             refusalReply = task.refusalReply();
             backlog.addPlan(task.planBytes());
             slot.planBytes = task.planBytes();

@@ -174,6 +174,17 @@ class ReentrantKeysTest {
     }
 
     @Test
+    void waitWorksExceptInTheProbeThatWouldMakeAClientResendAcquires() throws IOException {
+        assertThat(redis.run("WAIT 0 0")).isEqualTo(0L);
+        assertThat(redis.run("WAIT 2 0")).isEqualTo(0L);
+
+        redis.sendRaw("WAIT 0 0\r\nWAITAOF 0 0 0\r\n");
+
+        assertThat(redis.read()).asString().startsWith("-ERR unknown command 'WAIT'");
+        assertThat(redis.read()).asString().startsWith("-ERR unknown command 'WAITAOF'");
+    }
+
+    @Test
     void aSubscriberHearsOfEachReleaseAndGetsReminders() throws IOException {
         String channel = "redisson_lock__channel:{awaited}";
         List<String> wakeUp = List.of("$message", "$" + channel, "$0");
