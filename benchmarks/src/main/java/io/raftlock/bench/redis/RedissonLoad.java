@@ -113,8 +113,8 @@ public final class RedissonLoad {
         if (!held.await(CALL_BOUND.toSeconds(), TimeUnit.SECONDS)) {
             throw new IllegalStateException("the watchdog locks were not granted before the fault");
         }
-        // Lets the last waiter subscribe.
-        Thread.sleep(STAGGER_MILLIS / 2);
+        // Lets the last waiters subscribe and fall asleep.
+        Thread.sleep(4 * STAGGER_MILLIS);
     }
 
     private void end() throws InterruptedException {

@@ -38,6 +38,9 @@ final class Commands {
         /** Called when the connection first sends a transaction to the leader. */
         void onUsedKeys();
 
+        /** Called when the client shows that it keeps asking the Sentinels for the master. */
+        void onPolledSentinels();
+
         /** Called when the connection subscribes to a channel. */
         void onSubscribed();
 
@@ -66,7 +69,7 @@ final class Commands {
         this.id = id;
         this.events = events;
         multi = new Multi(shared.scripts());
-        sentinel = new Sentinel(shared.service());
+        sentinel = new Sentinel(shared.service(), events::onPolledSentinels);
         locks = new LockSubscriber(shared.channels(), shared.upstreams(), events);
         caller = new RedisCaller(host, null);
     }

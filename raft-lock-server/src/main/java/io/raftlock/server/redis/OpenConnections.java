@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 /**
  * Tracks the open connections, to notify subscribers of a new Sentinel {@link Master} and to
  * disconnect clients if the node has no leader or is cut off from it. Clients and load balancers
- * look for another node only after a disconnect.
+ * look for another node only after a disconnect, unless they poll the Sentinels.
  */
 final class OpenConnections {
     /**
@@ -28,6 +28,15 @@ final class OpenConnections {
      * receives the errors that explain why its commands fail.
      */
     private static final long LEADERLESS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /**
+     * How long after its last poll of the Sentinels a host keeps its connections without a leader.
+     * Such a client finds a new leader by itself, and would use up its retries on closed
+     * connections.
+     */
+    private static final long POLLING_GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final int MAX_POLLING_HOSTS = 10_000;
 
     /**
      * The delay before a new master is published, which lets clients finish reconnecting. ioredis
@@ -48,6 +57,9 @@ final class OpenConnections {
 
     /** The connections that have worked with keys. Any thread may read it. */
     private final Set<RedisConnection> lockClients = ConcurrentHashMap.newKeySet();
+
+    /** When each host last polled the Sentinels while there was a leader, oldest first. */
+    private final Map<String, Long> polledAtNanos = new LinkedHashMap<>();
 
     private long lastTickNanos;
     private long previousTickNanos;
@@ -107,6 +119,22 @@ final class OpenConnections {
         }
     }
 
+    void addPollingHost(String host) {
+        // Polls during an outage do not count, because other clients may share the host.
+        if (!node.leadership().leaderId().isEmpty()) {
+            polledAtNanos.remove(host);
+            polledAtNanos.put(host, platform.nanoTime());
+        }
+        if (polledAtNanos.size() > MAX_POLLING_HOSTS) {
+            polledAtNanos.remove(polledAtNanos.keySet().iterator().next());
+        }
+    }
+
+    private boolean pollsSentinels(RedisConnection connection, long nowNanos) {
+        Long polledNanos = polledAtNanos.get(connection.host());
+        return polledNanos != null && nowNanos - polledNanos < POLLING_GRACE_NANOS;
+    }
+
     boolean hasLockClients() {
         return !lockClients.isEmpty();
     }
@@ -140,7 +168,7 @@ final class OpenConnections {
                 }
             } else if (nowNanos - leaderSeenNanos > LEADERLESS_TIMEOUT_NANOS) {
                 upstreams.failWaits(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
-                closeOldConnections(nowNanos, each -> true);
+                closeOldConnections(nowNanos, each -> !pollsSentinels(each, nowNanos));
             }
         } finally {
             scheduleTick();

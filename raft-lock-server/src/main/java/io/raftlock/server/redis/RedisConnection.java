@@ -178,6 +178,10 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         advance();
     }
 
+    String host() {
+        return commands.host();
+    }
+
     /** Replies with an error after all earlier replies, and closes the connection. */
     void endWith(String error) {
         end(new Reply.Failure(error));

@@ -131,7 +131,7 @@ public final class RedisListener implements AutoCloseable {
             return;
         }
         String host = ((InetSocketAddress) channel.remoteAddress()).getHostString();
-        Commands commands = new Commands(shared, ++lastConnectionId, host, eventsOf(channel));
+        Commands commands = new Commands(shared, ++lastConnectionId, host, eventsOf(channel, host));
         RedisConnection connection =
                 new RedisConnection(
                         channel,
@@ -159,7 +159,7 @@ public final class RedisListener implements AutoCloseable {
      * Returns callbacks that deliver messages, and protect authenticated or subscribed connections
      * from eviction.
      */
-    private Commands.Events eventsOf(Channel channel) {
+    private Commands.Events eventsOf(Channel channel, String host) {
         return new Commands.Events() {
             @Override
             public void onAuthenticated() {
@@ -172,6 +172,11 @@ public final class RedisListener implements AutoCloseable {
                 if (connection != null) {
                     openConnections.addLockClient(connection);
                 }
+            }
+
+            @Override
+            public void onPolledSentinels() {
+                openConnections.addPollingHost(host);
             }
 
             @Override

@@ -31,13 +31,22 @@ final class Sentinel {
     record Service(String name, int otherNodes, Master master, OtherSentinels others) {}
 
     private final Service service;
+    private final Runnable onPoll;
     private final Set<String> channels = new LinkedHashSet<>();
     private final Set<String> patterns = new LinkedHashSet<>();
 
     /** The master address last known to this connection. */
     private @Nullable HostPort lastReportedMaster;
 
-    Sentinel(Service service) {
+    private boolean hasListedSentinels;
+
+    /**
+     * Creates the handler.
+     *
+     * @param onPoll called when the client lists the Sentinels again, as only one that polls does
+     */
+    Sentinel(Service service, Runnable onPoll) {
+        this.onPoll = onPoll;
         this.service = service;
     }
 
@@ -60,6 +69,10 @@ final class Sentinel {
             }
             case "SENTINELS" -> {
                 requireName(words);
+                if (hasListedSentinels) {
+                    onPoll.run();
+                }
+                hasListedSentinels = true;
                 yield Task.exclusive(
                         () -> service.others().await().thenApply(Sentinel::describeAll));
             }

@@ -77,6 +77,25 @@ class WaitersTest {
     }
 
     @Test
+    void aHostThatPollsTheSentinelsKeepsItsConnectionsThroughAnOutage() throws IOException {
+        int survivor = cluster.leader();
+        try (RespClient sentinel = RespClient.to(cluster, survivor);
+                RespClient pooled = RespClient.to(cluster, survivor)) {
+            for (int poll = 0; poll < 2; poll++) {
+                sentinel.run("SENTINEL SENTINELS " + cluster.config(survivor).cluster());
+            }
+            List.of(cluster.follower(1), cluster.follower(2)).forEach(cluster::abort);
+
+            // Each takes 4 s, and other connections are closed after 3 s.
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThat(sentinel.run("WATCH job")).asString().startsWith("-TRYAGAIN");
+            }
+
+            assertThat(pooled.run("ECHO open")).isEqualTo("$open");
+        }
+    }
+
+    @Test
     void aLeaderThatStopsServesItsClientsUntilTheyHaveMoved() throws IOException {
         int leader = cluster.leader();
         String master = "SENTINEL GET-MASTER-ADDR-BY-NAME " + cluster.config(leader).cluster();
