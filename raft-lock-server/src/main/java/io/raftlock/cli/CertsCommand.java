@@ -145,6 +145,9 @@ final class CertsCommand implements Callable<Integer> {
         TrialAuthority newAuthority = certificates.newAuthority(TrialAuthority.COMMON_NAME);
         Identity caIdentity = newAuthority.own();
         write(directory, "ca", caIdentity);
+        output.warn(
+                "created a new CA in %s, which no existing node or client trusts"
+                        .formatted(directory));
         return newAuthority;
     }
 

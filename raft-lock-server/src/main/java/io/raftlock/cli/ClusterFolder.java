@@ -46,6 +46,8 @@ final class ClusterFolder {
             # error, warn, info or debug. A change takes effect without a restart.
             log-level: info
 
+            # To renew, run this in the folder that "raft-lock init" wrote, and copy the two files it names:
+            #   raft-lock certs %8$s
             tls:
               certificate: tls/%2$s.pem
               key: tls/%2$s.key
@@ -128,16 +130,19 @@ final class ClusterFolder {
     /**
      * Writes a node's files. It trusts only the signing CA, because any server certificate from a
      * trusted CA gives access to the Raft port.
+     *
+     * @param renewal the arguments with which {@code certs} issues the same certificate again
      */
-    void writeNode(Member member, Identity identity, TrialAuthority authority) throws IOException {
+    void writeNode(Member member, Identity identity, TrialAuthority authority, String renewal)
+            throws IOException {
         createPrivateFolder(nodeFolder(member));
         Path tls = Files.createDirectory(nodeFolder(member).resolve("tls"));
         writeIdentity(tls, member.id(), identity);
         writePublic(tls.resolve("ca.pem"), authority.signerPem());
-        write(configuration(member), configurationText(member), "rw-------");
+        write(configuration(member), configurationText(member, renewal), "rw-------");
     }
 
-    private String configurationText(Member self) {
+    private String configurationText(Member self, String renewal) {
         return CONFIGURATION.formatted(
                 cluster,
                 self.id(),
@@ -150,7 +155,8 @@ final class ClusterFolder {
                                 each ->
                                         "  - {id: %s, raft: \"%s\", client: \"%s\"}"
                                                 .formatted(each.id(), each.raft(), each.client()))
-                        .collect(joining("\n")));
+                        .collect(joining("\n")),
+                renewal);
     }
 
     private static void createPrivateFolder(Path folder) throws IOException {

@@ -59,9 +59,8 @@ final class InitCommand implements Callable<Integer> {
                  raft-lock status --wait 2m
             4. On each machine, set "bootstrap: false" in node/node.yaml.
             5. Add an administrator, and a user for each application. Until then, anybody can acquire locks:
-                 umask 077
-                 raft-lock users add ops >ops.secret
-                 raft-lock users add billing >billing.secret
+                 (umask 077; set -C; raft-lock users add ops >ops.secret)
+                 (umask 077; set -C; raft-lock users add billing >billing.secret)
                  raft-lock users grant billing acquire orders/
             6. Give the application its secret and the files in %s.
 
@@ -114,10 +113,19 @@ final class InitCommand implements Callable<Integer> {
                 List<String> names =
                         Stream.concat(Stream.of(ClusterFolder.hostOf(member)), aliases.stream())
                                 .toList();
+                String renewal =
+                        "%s %s=%s"
+                                .formatted(
+                                        existing.isEmpty()
+                                                ? "--out ca"
+                                                : "--out renewed --ca-cert FILE --ca-key FILE",
+                                        member.id(),
+                                        String.join(",", names));
                 folder.writeNode(
                         member,
                         certificates.issueForNode(authority, member.id(), names),
-                        authority);
+                        authority,
+                        renewal);
             }
         } catch (IOException failure) {
             throw new CommandException(

@@ -93,6 +93,29 @@ class InitCommandTest {
     }
 
     @Test
+    void theNotedRenewalKeepsTheAuthorityAndAllNames() throws IOException {
+        assertThat(init("prod a --alias locks.example")).isZero();
+        ServerConfig.Tls tls = node("a").tls().orElseThrow();
+        String renewal =
+                Files.readAllLines(out().resolve("nodes/a/node.yaml")).stream()
+                        .filter(line -> line.contains("raft-lock certs"))
+                        .map(line -> line.substring(line.indexOf("certs")))
+                        .findFirst()
+                        .orElseThrow();
+
+        String inOut = renewal.replace("--out ", "--out " + out() + "/");
+        assertThat(program.run(inOut.split(" ", -1))).isZero();
+
+        Path ca = out().resolve("ca");
+        ServerConfig.Tls renewed =
+                new ServerConfig.Tls(
+                        ca.resolve("n1.pem"), ca.resolve("n1.key"), tls.authority(), tls.mode());
+        NodeTls.check(renewed);
+        NodeTls.checkHost(renewed, "locks.example");
+        assertThat(program.err()).doesNotContain("new CA");
+    }
+
+    @Test
     void aSecondRunChangesNothing() throws IOException {
         Files.createDirectory(out());
         assertThat(init("prod a b c")).isZero();
@@ -176,6 +199,7 @@ class InitCommandTest {
     @Test
     void aCertificateThatIsNoAuthorityIsRefused() {
         assertThat(program.run("certs", "--out", folder.toString(), "n1=a")).isZero();
+        assertThat(program.err()).contains("created a new CA");
 
         assertThat(init("prod a --ca-cert $/n1.pem --ca-key $/n1.key")).isEqualTo(2);
 

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 
 /** What the health indicators of all versions of Spring Boot report. */
 final class ClusterHealth {
-    static final String FAILURE = "the lock cluster does not answer";
+    static final String FAILURE = "the lock cluster does not serve this application";
 
     /** Bridges a change of leader. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
