@@ -194,6 +194,17 @@ class RedissonStarterTest {
     }
 
     @Test
+    void theOutermostReleaseClearsASurplusHold() {
+        LockTemplate template = bean(LockStage.NEW, LockTemplate.class);
+        // As after an acquire that took effect, but threw.
+        lockOnRaftLock().lock(LEASE_MILLIS, TimeUnit.MILLISECONDS);
+
+        assertThat(template.releaseLock(template.lock(name, LEASE_MILLIS, 0))).isTrue();
+
+        assertThat(lockOnRaftLock().isLocked()).isFalse();
+    }
+
+    @Test
     void theFirstLockIsReleasedIfTheSecondIsTaken() {
         lockOnRedis().lock(LEASE_MILLIS, TimeUnit.MILLISECONDS);
 

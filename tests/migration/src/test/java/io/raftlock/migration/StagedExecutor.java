@@ -16,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 @Component
 @Order(0) // ahead of lock4j's own executor, which stays on Redis
 class StagedExecutor extends AbstractLockExecutor<List<RLock>> {
+    private static final ThreadLocal<List<String>> ENTERED =
+            ThreadLocal.withInitial(ArrayList::new);
+
     private final List<RedissonClient> stores;
 
     StagedExecutor(
@@ -37,6 +40,7 @@ class StagedExecutor extends AbstractLockExecutor<List<RLock>> {
 
     @Override
     public List<RLock> acquire(String key, String value, long leaseMillis, long waitMillis) {
+        ENTERED.get().add(key);
         List<RLock> held = new ArrayList<>();
         boolean hasAll = false;
         try {
@@ -69,9 +73,22 @@ class StagedExecutor extends AbstractLockExecutor<List<RLock>> {
 
     @Override
     public boolean releaseLock(String key, String value, List<RLock> locks) {
-        return locks.stream()
-                .map(lock -> lock.unlockAsync().handle((done, failure) -> failure == null))
-                .map(released -> released.toCompletableFuture().join())
-                .reduce(true, Boolean::logicalAnd);
+        ENTERED.get().remove(key);
+        boolean isOutermost = !ENTERED.get().contains(key);
+        boolean wasInterrupted = Thread.interrupted();
+        boolean hasReleasedAll = true;
+        for (RLock lock : locks) {
+            try {
+                do {
+                    lock.unlock(); // a call that threw earlier may have left a surplus hold
+                } while (isOutermost && lock.isHeldByCurrentThread());
+            } catch (RuntimeException failure) {
+                hasReleasedAll = false;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return hasReleasedAll;
     }
 }
