@@ -361,9 +361,10 @@ public final class RaftLockServer implements AutoCloseable {
 
     /**
      * Transfers leadership, and keeps serving the Redis port for a moment. Clients that follow the
-     * Sentinels then leave between two commands, whereas closing the port could cut one off.
+     * Sentinels then leave by themselves, whereas closing the port could cut off a command.
      */
     private void letClientsLeave(RedisListener port) {
+        port.announceStop();
         if (port.hasLockClients() && group.stepDown(STEP_DOWN_TIMEOUT)) {
             Polling.until(() -> !port.hasLockClients(), Polling.deadlineIn(DEPARTURE_TIMEOUT));
         }

@@ -41,6 +41,9 @@ final class Commands {
         /** Called when the client shows that it keeps asking the Sentinels for the master. */
         void onPolledSentinels();
 
+        /** Whether this node is stopping, and the client will soon switch to the new master. */
+        boolean isAboutToSwitch();
+
         /** Called when the connection subscribes to a channel. */
         void onSubscribed();
 
@@ -230,6 +233,13 @@ final class Commands {
             return renewal.toTask(part -> send(part, arrivalNanos));
         }
         Plan plan = new Plan(names, script);
+        // Redisson drops its calls in flight when it switches. Old versions, which use EVAL,
+        // mishandle this refusal.
+        if (command.equals("EVALSHA")
+                && events.isAboutToSwitch()
+                && CountedCall.changesCount(plan.transaction())) {
+            throw Upstreams.stoppingRefusal();
+        }
         Task task = transact(plan, arrivalNanos);
         return command.equals("EVAL")
                 ? task.withRefusalReply(refusal -> CountedCall.replyToEval(refusal, plan))

@@ -130,8 +130,8 @@ final class OpenConnections {
         }
     }
 
-    private boolean pollsSentinels(RedisConnection connection, long nowNanos) {
-        Long polledNanos = polledAtNanos.get(connection.host());
+    boolean pollsSentinels(String host, long nowNanos) {
+        Long polledNanos = polledAtNanos.get(host);
         return polledNanos != null && nowNanos - polledNanos < POLLING_GRACE_NANOS;
     }
 
@@ -168,7 +168,7 @@ final class OpenConnections {
                 }
             } else if (nowNanos - leaderSeenNanos > LEADERLESS_TIMEOUT_NANOS) {
                 upstreams.failWaits(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
-                closeOldConnections(nowNanos, each -> !pollsSentinels(each, nowNanos));
+                closeOldConnections(nowNanos, each -> !pollsSentinels(each.host(), nowNanos));
             }
         } finally {
             scheduleTick();

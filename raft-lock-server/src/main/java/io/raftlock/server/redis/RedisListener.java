@@ -50,6 +50,7 @@ public final class RedisListener implements AutoCloseable {
     private final Commands.Shared shared;
     private final OpenConnections openConnections;
     private long lastConnectionId;
+    private volatile boolean isStopping;
 
     /**
      * Creates the listener.
@@ -180,6 +181,11 @@ public final class RedisListener implements AutoCloseable {
             }
 
             @Override
+            public boolean isAboutToSwitch() {
+                return isStopping && openConnections.pollsSentinels(host, connector.nanoTime());
+            }
+
+            @Override
             public void onWakeUp(Reply message) {
                 RedisConnection connection = channel.pipeline().get(RedisConnection.class);
                 if (connection != null) {
@@ -194,6 +200,11 @@ public final class RedisListener implements AutoCloseable {
                 }
             }
         };
+    }
+
+    /** Asks the clients that poll the Sentinels to retry their locks. Any thread may call this. */
+    public void announceStop() {
+        isStopping = true;
     }
 
     /** Whether a connection that has worked with keys is open. Any thread may call this. */

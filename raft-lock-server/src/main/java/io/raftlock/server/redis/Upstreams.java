@@ -107,7 +107,7 @@ final class Upstreams {
         List.copyOf(byCaller.values()).forEach(upstream -> upstream.failWaits(why));
     }
 
-    private static Refusal stoppingRefusal() {
+    static Refusal stoppingRefusal() {
         return new Refusal("TRYAGAIN this node is stopping: use another node");
     }
 

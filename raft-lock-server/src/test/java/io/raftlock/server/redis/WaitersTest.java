@@ -23,6 +23,14 @@ import java.util.concurrent.CompletableFuture;
 /** A subscriber is woken when a try can succeed, and is left alone when it would only fail. */
 @Tag("slow")
 class WaitersTest {
+    private static final String COUNTED_LOCK =
+            """
+            if redis.call('EXISTS', KEYS[1]) == 1 then return 0 end
+            redis.call('HINCRBY', KEYS[1], 'me', 1)
+            redis.call('EXPIRE', KEYS[1], 600)
+            return 1
+            """;
+
     @AutoClose private LocalCluster cluster;
 
     @BeforeEach
@@ -103,6 +111,11 @@ class WaitersTest {
         try (RespClient client = RespClient.to(cluster, leader)) {
             assertThat(client.run("SET job v NX PX 600000")).isEqualTo("+OK");
             Object before = client.run(master);
+            for (int poll = 0; poll < 2; poll++) {
+                client.run("SENTINEL SENTINELS " + cluster.config(leader).cluster());
+            }
+            String sha = client.call("SCRIPT", "LOAD", COUNTED_LOCK).toString().substring(1);
+            assertThat(client.call("EVALSHA", sha, "1", "a")).isEqualTo(1L);
 
             stopped = CompletableFuture.runAsync(() -> cluster.stop(leader));
 
@@ -110,6 +123,7 @@ class WaitersTest {
             while (client.run(master).equals(before)) {
                 assertThat(client.run("EXISTS job")).isEqualTo(1L);
             }
+            assertThat(client.call("EVALSHA", sha, "1", "b")).asString().startsWith("-TRYAGAIN");
             assertThat(client.run("DEL job")).isEqualTo(1L);
         }
         stopped.join();
