@@ -1,7 +1,8 @@
 package io.raftlock.server.api;
 
+import static io.raftlock.server.HttpExamples.assumeInstalled;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
@@ -39,16 +40,6 @@ class ExamplesTest {
     @AfterAll
     static void stop() {
         cluster.close();
-    }
-
-    private static void assumeInstalled(String example) {
-        String probe =
-                switch (example) {
-                    case "lock.py" -> "python3 --version";
-                    case "lock.mjs" -> "node -e fetch";
-                    default -> "curl --json {} --version && jq --version";
-                };
-        assumeTrue(Programs.attempt(List.of("sh", "-c", probe)).exitCode() == 0, "needs: " + probe);
     }
 
     private static Programs.Result run(String... command) {

@@ -1,13 +1,15 @@
 package io.raftlock.server.tls;
 
+import static io.raftlock.server.HttpExamples.assumeInstalled;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlock.harness.host.Programs;
 import io.raftlock.harness.host.SourceTree;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
+import io.raftlock.server.HttpExamples;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
 
@@ -90,16 +92,6 @@ class SecureExamplesTest {
         variables.put("RAFT_LOCK_SECRET_FILE", file("billing.secret").toString());
     }
 
-    private static void assumeInstalled(String example) {
-        String probe =
-                switch (example) {
-                    case "lock.py" -> "python3 --version";
-                    case "lock.mjs" -> "node -e fetch";
-                    default -> "curl --json {} --version && jq --version";
-                };
-        assumeTrue(Programs.attempt(List.of("sh", "-c", probe)).exitCode() == 0, "needs: " + probe);
-    }
-
     private Programs.Result run(String example, String lock) {
         assumeInstalled(example);
         String script = SourceTree.file("examples/http").resolve(example).toString();
@@ -153,7 +145,7 @@ class SecureExamplesTest {
 
     @Test
     void aNodeOfAnotherAuthorityIsNotTrusted(@TempDir Path folder) {
-        EXAMPLES.forEach(SecureExamplesTest::assumeInstalled);
+        EXAMPLES.forEach(HttpExamples::assumeInstalled);
         variables.put("RAFT_LOCK_CA", TrialFiles.in(folder).certificate("ca").toString());
         // Side by side, because an example keeps trying for up to a TTL.
         List<CompletableFuture<Void>> runs = new ArrayList<>();
