@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -49,6 +50,9 @@ final class GroupLeadership {
     private static final String NO_MAJORITY =
             "a new leader would have no healthy majority, and clients could lose their locks:"
                     + " first repair the voters that \"raft-lock status\" reports as unreachable, stalled or far behind";
+
+    /** How long a named successor may still count as behind. Its last report may be out of date. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
     private final String nodeId;
 
@@ -211,8 +215,16 @@ final class GroupLeadership {
                 || leadershipTransfer.transfer(engine, candidates(engine), deadlinePassed);
     }
 
-    /** See {@link RaftGroup#transferLeadership(String, Consumer)}. */
-    void transferIfSafe(String memberId, ClusterHealth health, Consumer<Optional<String>> onDone) {
+    /**
+     * See {@link RaftGroup#transferLeadership(String, Consumer)}.
+     *
+     * @param isFit returns whether the named member is neither stalled nor far behind
+     */
+    void transferIfSafe(
+            String memberId,
+            ClusterHealth health,
+            BooleanSupplier isFit,
+            Consumer<Optional<String>> onDone) {
         CompletableFuture<Boolean> mayTransfer = new CompletableFuture<>();
         if (memberId.equals(nodeId)) {
             mayTransfer.complete(true);
@@ -232,15 +244,20 @@ final class GroupLeadership {
                         isAllowed -> {
                             // A node that has given way in the meantime says so instead.
                             if (isAllowed || !isLeading()) {
-                                requestTransfer(memberId, onDone);
+                                requestTransfer(memberId, isFit, onDone);
                             } else {
                                 onDone.accept(Optional.of(NO_MAJORITY));
                             }
                         });
     }
 
-    /** Like {@link #transferIfSafe}, without checking for a majority. */
+    /** Like {@link #transferIfSafe}, without checking the majority or the successor's fitness. */
     void requestTransfer(String memberId, Consumer<Optional<String>> onDone) {
+        requestTransfer(memberId, () -> true, onDone);
+    }
+
+    private void requestTransfer(
+            String memberId, BooleanSupplier isFit, Consumer<Optional<String>> onDone) {
         if (!isTransferRequested.compareAndSet(false, true)) {
             onDone.accept(
                     Optional.of("another leadership transfer is under way: wait until it ends"));
@@ -248,7 +265,7 @@ final class GroupLeadership {
         }
         Thread thread =
                 Daemons.newThread(
-                        "raft-transfer", () -> onDone.accept(transferOnRequest(memberId)));
+                        "raft-transfer", () -> onDone.accept(transferOnRequest(memberId, isFit)));
         try {
             thread.start();
         } catch (OutOfMemoryError noThread) {
@@ -259,7 +276,7 @@ final class GroupLeadership {
     }
 
     /** Performs a requested transfer. Returns why it failed, or empty on success. */
-    private Optional<String> transferOnRequest(String memberId) {
+    private Optional<String> transferOnRequest(String memberId, BooleanSupplier isFit) {
         try {
             Node engine = node.get();
             if (engine == null || !isLeading()) {
@@ -268,7 +285,9 @@ final class GroupLeadership {
             if (memberId.equals(nodeId)) {
                 return Optional.empty();
             }
-            return memberId.isEmpty() ? transferToBest(engine) : transferTo(memberId, engine);
+            return memberId.isEmpty()
+                    ? transferToBest(engine)
+                    : transferTo(memberId, isFit, engine);
         } finally {
             isTransferRequested.set(false);
         }
@@ -284,7 +303,7 @@ final class GroupLeadership {
                         "no other member took over in time: check their status, and try again");
     }
 
-    private Optional<String> transferTo(String memberId, Node engine) {
+    private Optional<String> transferTo(String memberId, BooleanSupplier isFit, Node engine) {
         SortedMap<String, PeerId> voters = voters(engine);
         PeerId successor = voters.get(memberId);
         if (successor == null) {
@@ -295,6 +314,10 @@ final class GroupLeadership {
         if (!LeadershipTransfer.aliveVoters(engine).contains(successor)) {
             return Optional.of(
                     memberId + " does not answer the leader: start it, or choose another member");
+        }
+        if (!Polling.until(isFit, Polling.deadlineIn(CATCH_UP_TIMEOUT))) {
+            return Optional.of(
+                    memberId + " is stalled or far behind: repair it, or choose another member");
         }
         boolean isTransferred =
                 leadershipTransfer.transferTo(

@@ -490,14 +490,19 @@ public final class RaftGroup implements ReplicatedLog {
 
     /**
      * Starts to transfer leadership, and returns at once. Refuses if stalled voters would keep a
-     * successor from serving, because this leader may still be keeping sessions alive.
+     * successor from serving, because this leader may still be keeping sessions alive, and if the
+     * target itself is stalled.
      *
      * @param memberId the target voter, which may be this node, or empty to pick the best other
      *     voter
      * @param done called once, on any thread, with the reason for a failure, or empty on success
      */
     public void transferLeadership(String memberId, Consumer<Optional<String>> done) {
-        leadership.transferIfSafe(memberId, new ClusterHealth(view().members(), progress()), done);
+        leadership.transferIfSafe(
+                memberId,
+                new ClusterHealth(view().members(), progress()),
+                () -> !progress().behind().contains(memberId),
+                done);
     }
 
     // -- members

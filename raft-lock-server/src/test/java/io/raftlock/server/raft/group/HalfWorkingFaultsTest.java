@@ -114,6 +114,31 @@ class HalfWorkingFaultsTest {
         assertThat(group.leaderId()).isEqualTo("n3");
     }
 
+    @Test
+    void aTransferToAStalledVoterIsRefused() {
+        RaftGroup leader = leadBesideAStalledVoter();
+        long term = leader.leadership().term();
+        CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
+
+        leader.transferLeadership("n2", refusal::complete);
+
+        assertThat(refusal.join()).get().asString().startsWith("n2 is stalled or far behind");
+        assertThat(leader.isLeading()).isTrue();
+        assertThat(leader.leadership().term()).isEqualTo(term);
+    }
+
+    @Test
+    void oneToAVoterThatHasJustRecoveredIsNot() {
+        RaftGroup leader = leadBesideAStalledVoter();
+        stuck.clear();
+        CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
+
+        leader.transferLeadership("n2", refusal::complete);
+
+        assertThat(refusal.join()).isEmpty();
+        assertThat(group.leaderId()).isEqualTo("n2");
+    }
+
     private RaftGroup leadBesideAStalledVoter() {
         group.makeLeader("n1");
         RaftGroup leader = group.nodes.get("n1");
