@@ -29,6 +29,7 @@ record RunReport(String lock, boolean isJson, boolean isQuiet, ReportWriter err)
 
     @Override
     public void losing(String why) {
+        err.markLockLost();
         print(
                 "stopping the command, because it cannot keep %s: %s"
                         .formatted(PrintableText.quoted(lock), why));

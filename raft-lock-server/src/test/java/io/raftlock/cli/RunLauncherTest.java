@@ -297,21 +297,37 @@ class RunLauncherTest {
         assertThat(errors).content().contains(reason);
     }
 
-    @Test
-    void aFullPipeNeitherKeepsTheLockNorHidesASignal() throws Exception {
-        // The command fills the pipe to its last byte, and nobody reads it.
+    /** Starts a command that fills stderr to its last byte. Nobody reads it. */
+    private Process startWithFullPipe(String arguments, String lastCommand) throws Exception {
         String fill = "dd if=/dev/zero of=/dev/fd/3 bs=1 oflag=nonblock";
         Process run =
                 installed
                         .shell(
-                                "exec setsid raft-lock run full --json -- sh -c '%s 3>&2 2>/dev/null; echo full; exit 7'"
-                                        .formatted(fill))
+                                "exec setsid raft-lock run %s -- sh -c '%s 3>&2 2>/dev/null; echo full; %s'"
+                                        .formatted(arguments, fill, lastCommand))
                         .redirectErrorStream(false)
                         .redirectError(ProcessBuilder.Redirect.PIPE)
                         .start();
         started.add(run.toHandle());
         assertThat(nextLine(run)).isEqualTo("full");
         run.descendants().forEach(started::add);
+        return run;
+    }
+
+    @Test
+    void aFullPipeDoesNotHideALoss() throws Exception {
+        Process run = startWithFullPipe("lost-in-silence --ttl 2s", "exec sleep 600");
+
+        Programs.signal(run.pid(), "STOP");
+        Await.until("the loss", Patience.LONG, () -> other.describe("lost-in-silence").isEmpty());
+        Programs.signal(run.pid(), "CONT");
+
+        assertThat(exitCode(run)).isEqualTo(76);
+    }
+
+    @Test
+    void aFullPipeNeitherKeepsTheLockNorHidesASignal() throws Exception {
+        Process run = startWithFullPipe("full --json", "exit 7");
 
         Await.until("the release", Patience.LONG, () -> other.describe("full").isEmpty());
         Programs.signal(run.pid(), "TERM");

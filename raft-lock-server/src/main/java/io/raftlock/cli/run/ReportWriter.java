@@ -3,6 +3,7 @@ package io.raftlock.cli.run;
 import io.raftlock.thread.Daemons;
 
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -15,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 public final class ReportWriter implements AutoCloseable {
     private static final long WRITE_TIMEOUT_MILLIS = 250;
 
+    /** How long blocked output may keep the caller from learning that the lock was lost. */
+    private static final Duration LOSS_TIMEOUT = Duration.ofSeconds(5);
+
     private final PrintWriter out;
     private final ThreadPoolExecutor writer =
             new ThreadPoolExecutor(
@@ -24,6 +28,7 @@ public final class ReportWriter implements AutoCloseable {
                     TimeUnit.SECONDS,
                     new LinkedBlockingQueue<>(),
                     Daemons.factory("report"));
+    private volatile boolean isLockLost;
 
     public ReportWriter(PrintWriter out) {
         this.out = out;
@@ -46,14 +51,21 @@ public final class ReportWriter implements AutoCloseable {
         }
     }
 
+    /** Notes that the lock was lost, which limits the wait in {@link #drain}. */
+    public void markLockLost() {
+        isLockLost = true;
+    }
+
     /**
      * Waits until all lines are written, a fatal signal arrives, or the launcher is gone. After a
-     * request to stop, it waits only briefly.
+     * request to stop, it waits only briefly, and after a loss for {@link #LOSS_TIMEOUT}.
      */
     public void drain(JobControl control) throws InterruptedException {
         writer.shutdown();
+        long startNanos = System.nanoTime();
         while (!writer.awaitTermination(WRITE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
             if (control.wasAskedToStop()
+                    || (isLockLost && System.nanoTime() - startNanos >= LOSS_TIMEOUT.toNanos())
                     || control.state() == JobControl.State.GONE
                     || control.awaitSignal(Supervisor.POLL_INTERVAL)
                             .filter(received -> received.signal().isFatal())
