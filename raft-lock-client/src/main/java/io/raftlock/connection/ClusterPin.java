@@ -96,11 +96,16 @@ public final class ClusterPin {
      */
     public Optional<String> check(String address, ClusterIdentity cluster) {
         Optional<String> mismatch = mismatch(cluster);
+        // Errors list the reasons of all nodes, and give their own remedy.
+        String remedy =
+                contradictsExpectation(cluster)
+                        ? ": correct the endpoints or the expected cluster"
+                        : "";
         mismatch.ifPresent(
                 reason ->
                         warnOnce(
-                                "ignoring %s, which %s"
-                                        .formatted(locate(address, cluster), reason)));
+                                "ignoring %s, which %s%s"
+                                        .formatted(locate(address, cluster), reason, remedy)));
         if (mismatch.isEmpty()
                 && cluster.isMember()
                 && !expected.isEmpty()
@@ -118,7 +123,7 @@ public final class ClusterPin {
     public Optional<String> mismatch(ClusterIdentity cluster) {
         if (contradictsExpectation(cluster)) {
             return Optional.of(
-                    "belongs to cluster %s, not to the expected \"%s\": correct the endpoints or the expected cluster"
+                    "belongs to cluster %s, not to the expected \"%s\""
                             .formatted(describe(cluster), expected));
         }
         if (pinned != null

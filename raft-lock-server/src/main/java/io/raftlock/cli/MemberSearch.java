@@ -4,7 +4,6 @@ import io.raftlock.server.ExitCode;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Finds the members of a cluster through any of its nodes. */
 record MemberSearch(StatusProbe probe, Duration timeout) {
@@ -56,19 +55,8 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
 
     private static CommandException failure(StatusReport report) {
         if (report.nodeStatuses().isEmpty()) {
-            boolean isBusy =
-                    report.answers().stream()
-                            .anyMatch(
-                                    node ->
-                                            node instanceof NodeAnswer.Down down
-                                                    && down.kind() == NoAnswerException.Kind.BUSY);
-            String diagnosis =
-                    isBusy
-                            ? "the cluster is busy, so try again later"
-                            : "no node answers, so start them or correct the addresses";
             return new CommandException(
-                    ExitCode.NO_LEADER,
-                    report.unexpectedCluster().orElse(diagnosis + describeUnreachable(report)));
+                    ExitCode.NO_LEADER, whyNoNodeAnswers(report) + report.describeUnreachable());
         }
         List<String> outdatedNames = outdatedNodes(report);
         if (!outdatedNames.isEmpty()) {
@@ -82,13 +70,22 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
             return new CommandException(
                     ExitCode.NO_LEADER,
                     "there is no leader, so check that a majority of the members is running"
-                            + describeUnreachable(report));
+                            + report.describeUnreachable());
         }
         return new CommandException(
                 ExitCode.CANNOT_START,
                 "the members are fixed until all nodes run this version and reach each other, so"
                         + " start or upgrade the others"
-                        + describeUnreachable(report));
+                        + report.describeUnreachable());
+    }
+
+    private static String whyNoNodeAnswers(StatusReport report) {
+        if (report.hasFailure(NoAnswerException.Kind.BUSY)) {
+            return "the cluster is busy, so try again later";
+        }
+        return report.hasFailure(NoAnswerException.Kind.WRONG_CLUSTER)
+                ? "no node of the right cluster answers, so start them or check the addresses and --cluster"
+                : "no node answers, so start them or correct the addresses";
     }
 
     /** Returns the nodes that respond but do not support replicated membership. */
@@ -97,15 +94,5 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
                 .filter(node -> node instanceof NodeAnswer.Up up && up.membership().isEmpty())
                 .map(NodeAnswer::label)
                 .toList();
-    }
-
-    /** Returns a message suffix that lists the unreachable nodes and the reasons. */
-    private static String describeUnreachable(StatusReport report) {
-        String reasons =
-                report.answers().stream()
-                        .filter(NodeAnswer.Down.class::isInstance)
-                        .map(node -> node.label() + " (" + ((NodeAnswer.Down) node).why() + ")")
-                        .collect(Collectors.joining(", "));
-        return reasons.isEmpty() ? "" : ": " + reasons;
     }
 }

@@ -23,8 +23,7 @@ record Redundancy(StatusReport previousReport, StatusReport currentReport) {
                     currentReport
                             .split()
                             .map(ClusterSplit::text)
-                            .or(currentReport::unexpectedCluster)
-                            .orElse("there is no leader"));
+                            .orElse("there is no leader" + currentReport.describeUnreachable()));
         }
         return whyNotCounted(node)
                 .map(why -> "%s %s".formatted(node.label(), why))

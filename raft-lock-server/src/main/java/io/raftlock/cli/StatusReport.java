@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The status of a cluster, derived from its nodes' responses. */
@@ -42,14 +43,20 @@ record StatusReport(List<NodeAnswer> answers) {
                         .toList());
     }
 
-    /** Describes the first node that was ignored because it is not in the expected cluster. */
-    Optional<String> unexpectedCluster() {
+    /** Whether any node failed to answer in this way. */
+    boolean hasFailure(NoAnswerException.Kind kind) {
         return answers.stream()
-                .filter(NodeAnswer.Down.class::isInstance)
-                .map(NodeAnswer.Down.class::cast)
-                .filter(node -> node.kind() == NoAnswerException.Kind.WRONG_CLUSTER)
-                .map(node -> node.label() + " " + node.why())
-                .findFirst();
+                .anyMatch(node -> node instanceof NodeAnswer.Down down && down.kind() == kind);
+    }
+
+    /** Returns a message suffix that lists the unreachable nodes and the reasons. */
+    String describeUnreachable() {
+        String reasons =
+                answers.stream()
+                        .filter(NodeAnswer.Down.class::isInstance)
+                        .map(node -> node.label() + " (" + ((NodeAnswer.Down) node).why() + ")")
+                        .collect(Collectors.joining(", "));
+        return reasons.isEmpty() ? "" : ": " + reasons;
     }
 
     /** Explains the failure if the certificates of all nodes were rejected. */

@@ -132,7 +132,7 @@ class RedundancyTest {
     @Test
     void withoutALeaderNothingIsKnown() {
         StatusReport report = report(up(2, 50), up(3, 50), down(1));
-        assertThat(whyUnsafe(report, report, 2)).hasValue("there is no leader");
+        assertThat(whyUnsafe(report, report, 2)).hasValue("there is no leader: n1 (refused)");
     }
 
     private static Optional<String> whyUnsafe(StatusReport before, StatusReport now, int node) {

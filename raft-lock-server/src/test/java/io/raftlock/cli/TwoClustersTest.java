@@ -1,6 +1,7 @@
 package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlock.cli.Machines.Machine;
@@ -201,6 +202,48 @@ class TwoClustersTest {
             assertThat(shell.err()).contains("not to the expected \"staging\"");
             assertThat(shell.run("status", "--endpoints", n1.client, "--cluster", "")).isEqualTo(2);
         }
+    }
+
+    @Test
+    void oneForeignNodeIsNotBlamedForAnOutage(@TempDir Path folder) throws Exception {
+        try (LocalCluster foreign = LocalCluster.in(folder).nodes(1).start();
+                StatusProbe probe = probeOf("staging")) {
+            machines.killAll();
+            List<Endpoint> endpoints =
+                    Stream.of(foreign.endpoints()[0], n1.client)
+                            .map(address -> new Endpoint(HostPort.parse(address)))
+                            .toList();
+            StatusReport report = probe.ask(endpoints);
+            String[] reasons = {"not to the expected", n1.client + " (Connection refused"};
+
+            assertThat(new Redundancy(report, report).whyUnsafe(report.answers().get(1)))
+                    .get()
+                    .asString()
+                    .startsWith("there is no leader")
+                    .contains(reasons);
+            assertThatThrownBy(() -> new MemberSearch(probe, Duration.ZERO).find(endpoints))
+                    .hasMessageStartingWith("no node of the right cluster answers")
+                    .hasMessageContainingAll(reasons);
+        }
+    }
+
+    private static StatusProbe probeOf(String cluster) {
+        return new StatusProbe(
+                new NodeCalls(new NodeCalls.Settings(null, null, false, false, cluster, null)));
+    }
+
+    @Test
+    void theRemedyForAWrongClusterIsGivenOnce() {
+        String endpoints = String.join(",", n1.client, n2.client, n3.client);
+        CapturedProgram shell = new CapturedProgram();
+
+        assertThat(shell.run("locks", "--endpoints", endpoints, "--cluster", "staging"))
+                .isEqualTo(1);
+
+        assertThat(shell.err())
+                .contains(n1.client, n2.client, n3.client, "not to the expected \"staging\"")
+                .containsOnlyOnce("check the addresses and --cluster")
+                .doesNotContain("correct the endpoints");
     }
 
     @Test
