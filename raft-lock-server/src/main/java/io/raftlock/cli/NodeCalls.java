@@ -93,7 +93,7 @@ final class NodeCalls implements AutoCloseable {
 
     NodeCalls(Settings settings) {
         this.settings = settings;
-        dialer = new NodeDialer(loop, settings.tls(), settings.isTlsOptional());
+        dialer = new NodeDialer(loop, settings.tls(), settings.isTlsOptional(), settings.timeout());
         pin = new ClusterPin(settings.cluster(), LOG::warn);
         gate = new ClusterGate<>(pin, new Probes(), new ClusterGate.Client() {});
     }

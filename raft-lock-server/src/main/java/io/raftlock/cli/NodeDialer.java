@@ -40,6 +40,7 @@ final class NodeDialer implements ActiveTimeout.Timers {
     private final EventLoop loop;
     private final @Nullable TlsClient tls;
     private final boolean isTlsOptional;
+    private final @Nullable Duration userTimeout;
     private final ExecutorService lookUps =
             Executors.newCachedThreadPool(new DefaultThreadFactory("lookup", true));
 
@@ -58,11 +59,17 @@ final class NodeDialer implements ActiveTimeout.Timers {
      *
      * @param tls null to connect in plaintext
      * @param isTlsOptional whether to fall back to plaintext for nodes without TLS
+     * @param userTimeout the value of {@code --timeout}, or null if it is not set
      */
-    NodeDialer(EventLoop loop, @Nullable TlsClient tls, boolean isTlsOptional) {
+    NodeDialer(
+            EventLoop loop,
+            @Nullable TlsClient tls,
+            boolean isTlsOptional,
+            @Nullable Duration userTimeout) {
         this.loop = loop;
         this.tls = tls;
         this.isTlsOptional = isTlsOptional;
+        this.userTimeout = userTimeout;
     }
 
     /** Connects to a node. Cancelling the future abandons the attempt. */
@@ -156,16 +163,16 @@ final class NodeDialer implements ActiveTimeout.Timers {
     /** Fails the future, which must complete on the loop, once the node has had this much time. */
     <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
         ActiveTimeout timeout =
-                new ActiveTimeout(
-                        this,
-                        limit,
-                        () ->
-                                future.completeExceptionally(
-                                        new NoAnswerException(
-                                                NoAnswerException.Kind.TIMEOUT,
-                                                "no answer within " + limit.toMillis() + " ms")));
+                new ActiveTimeout(this, limit, () -> future.completeExceptionally(timedOut(limit)));
         future.whenComplete((result, failure) -> timeout.cancel());
         return future;
+    }
+
+    private NoAnswerException timedOut(Duration limit) {
+        String origin = limit.equals(userTimeout) ? " (--timeout)" : "";
+        return new NoAnswerException(
+                NoAnswerException.Kind.TIMEOUT,
+                "no answer within " + limit.toMillis() + " ms" + origin);
     }
 
     @Override

@@ -78,6 +78,19 @@ class StatusProbeTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "check n1"})
+    void aTimeoutThatWasSetIsNamed(String command) {
+        try (ScriptedNode node = nodeThatIgnores(request -> true)) {
+            CapturedProgram program = new CapturedProgram();
+            String line = "%s --endpoints %s --timeout 70ms".formatted(command, node.address());
+
+            assertThat(program.run(line.split(" "))).isEqualTo(1);
+
+            assertThat(program.out() + program.err()).contains("within 70 ms (--timeout)");
+        }
+    }
+
     private static Predicate<Request> first(Class<? extends Request> type) {
         AtomicBoolean isFirst = new AtomicBoolean(true);
         return request -> type.isInstance(request) && isFirst.getAndSet(false);
