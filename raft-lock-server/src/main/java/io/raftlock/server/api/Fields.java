@@ -65,7 +65,7 @@ final class Fields {
             }
             return new Fields(values, false, allowedFields);
         } catch (CharacterCodingException malformed) {
-            throw ApiError.malformed("the body must be UTF-8");
+            throw ApiError.malformed("the body must be UTF-8, without compression such as gzip");
         } catch (JsonProcessingException malformed) {
             JsonLocation location = malformed.getLocation();
             throw ApiError.malformed(

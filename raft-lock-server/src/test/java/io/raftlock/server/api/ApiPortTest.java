@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 
 /** What the port does with wrong requests, browsers, and more callers than it has room for. */
 class ApiPortTest {
@@ -237,6 +239,19 @@ class ApiPortTest {
                 .startsWith("HTTP/1.1 " + status)
                 .contains(text, "default-src 'none'", "nosniff")
                 .doesNotContain("access-control");
+    }
+
+    @Test
+    void aCompressedBodyIsRefusedAsSuch() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
+            gzip.write("{}".getBytes(StandardCharsets.UTF_8));
+        }
+        String body = bytes.toString(StandardCharsets.ISO_8859_1);
+
+        assertThat(exchange(request("POST /v1/open-session", JSON, body)))
+                .startsWith("HTTP/1.1 400")
+                .contains("MALFORMED", "without compression");
     }
 
     @ParameterizedTest
