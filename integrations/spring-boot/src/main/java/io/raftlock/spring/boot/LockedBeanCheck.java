@@ -174,7 +174,10 @@ final class LockedBeanCheck
                         + " ObjectProvider.");
     }
 
-    /** Spring registers the mocks of a test as finished objects, but they run no real methods. */
+    /**
+     * Spring registers the mocks of a test as finished objects, but they run no real methods. A spy
+     * does, so it does not count.
+     */
     private static boolean isMock(Object bean) {
         try {
             ClassLoader loader = bean.getClass().getClassLoader();
@@ -182,10 +185,9 @@ final class LockedBeanCheck
                     ClassUtils.forName("org.mockito.Mockito", loader)
                             .getMethod("mockingDetails", Object.class)
                             .invoke(null, bean);
-            return (Boolean)
-                    ClassUtils.forName("org.mockito.MockingDetails", loader)
-                            .getMethod("isMock")
-                            .invoke(details);
+            Class<?> type = ClassUtils.forName("org.mockito.MockingDetails", loader);
+            return (Boolean) type.getMethod("isMock").invoke(details)
+                    && !(Boolean) type.getMethod("isSpy").invoke(details);
         } catch (ReflectiveOperationException noMockito) {
             return false;
         }

@@ -261,6 +261,13 @@ class BareCallsTest {
         }
     }
 
+    static class RegisteredSpy {
+        @Bean
+        static BeanFactoryPostProcessor processor() {
+            return beans -> beans.registerSingleton("spy", Mockito.spy(new Plain()));
+        }
+    }
+
     static class Infrastructure extends Plain implements AopInfrastructureBean {}
 
     static class Partner {
@@ -307,6 +314,7 @@ class BareCallsTest {
                 arguments(ProductNeededEarly.class, "Plain.work", "@Lazy"),
                 arguments(Infrastructure.class, "Plain.work", "ordinary bean"),
                 arguments(Registered.class, "Plain.work", "registerBean"),
+                arguments(RegisteredSpy.class, "Plain.work", "registerBean"),
                 arguments(BesidePrivateJob.class, "JobInCycle.work", "Make other public"));
     }
 
