@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,6 +31,9 @@ class WaitersTest {
             redis.call('EXPIRE', KEYS[1], 600)
             return 1
             """;
+
+    /** A stopping leader that has no successor after this time closes its port. */
+    private static final Duration STEP_DOWN_TIMEOUT = Duration.ofSeconds(2);
 
     @AutoClose private LocalCluster cluster;
 
@@ -105,27 +109,60 @@ class WaitersTest {
 
     @Test
     void aLeaderThatStopsServesItsClientsUntilTheyHaveMoved() throws IOException {
+        int attempt = 1;
+        while (!handsOverWhileServing("job" + attempt)) {
+            assertThat(++attempt).as("attempts to hand over in time").isLessThanOrEqualTo(3);
+            cluster.heal();
+        }
+    }
+
+    /** Stops the leader under a client. Returns false if no successor took over in time. */
+    private boolean handsOverWhileServing(String key) throws IOException {
         int leader = cluster.leader();
         String master = "SENTINEL GET-MASTER-ADDR-BY-NAME " + cluster.config(leader).cluster();
-        CompletableFuture<Void> stopped;
+        CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
         try (RespClient client = RespClient.to(cluster, leader)) {
-            assertThat(client.run("SET job v NX PX 600000")).isEqualTo("+OK");
+            assertThat(client.run("SET " + key + " v NX PX 600000")).isEqualTo("+OK");
             Object before = client.run(master);
             for (int poll = 0; poll < 2; poll++) {
                 client.run("SENTINEL SENTINELS " + cluster.config(leader).cluster());
             }
             String sha = client.call("SCRIPT", "LOAD", COUNTED_LOCK).toString().substring(1);
-            assertThat(client.call("EVALSHA", sha, "1", "a")).isEqualTo(1L);
+            assertThat(client.call("EVALSHA", sha, "1", key + "/a")).isEqualTo(1L);
 
+            long startNanos = System.nanoTime();
             stopped = CompletableFuture.runAsync(() -> cluster.stop(leader));
 
-            // Ends with the connection, at the latest.
-            while (client.run(master).equals(before)) {
-                assertThat(client.run("EXISTS job")).isEqualTo(1L);
+            if (!isServedUntilTheMasterChanges(client, master, before, key)) {
+                assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+                        .as("the time until the port closed")
+                        .isGreaterThanOrEqualTo(STEP_DOWN_TIMEOUT);
+                return false;
             }
-            assertThat(client.call("EVALSHA", sha, "1", "b")).asString().startsWith("-TRYAGAIN");
-            assertThat(client.run("DEL job")).isEqualTo(1L);
+            assertThat(client.call("EVALSHA", sha, "1", key + "/b"))
+                    .asString()
+                    .startsWith("-TRYAGAIN");
+            assertThat(client.run("DEL " + key)).isEqualTo(1L);
+            return true;
+        } finally {
+            stopped.join();
         }
-        stopped.join();
+    }
+
+    /** Reads the key until the master changes. Returns false if the port closes first. */
+    private static boolean isServedUntilTheMasterChanges(
+            RespClient client, String master, Object before, String key) {
+        try {
+            while (client.run(master).equals(before)) {
+                Object reply = client.run("EXISTS " + key);
+                if (reply.toString().startsWith("-TRYAGAIN this node is stopping")) {
+                    return false;
+                }
+                assertThat(reply).isEqualTo(1L);
+            }
+            return true;
+        } catch (IOException closed) {
+            return false;
+        }
     }
 }
