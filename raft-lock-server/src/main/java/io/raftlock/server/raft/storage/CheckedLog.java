@@ -90,9 +90,7 @@ public final class CheckedLog implements LogStorage {
                 RocksLog rocksLog = RocksLog.open(directory);
                 log = rocksLog;
                 syncedIndex = Math.max(rocksLog.last(), rocksLog.first() - 1);
-                // A log that has a floor has just been checked for gaps.
-                damage =
-                        LogFloor.read(root).isPresent() ? damage : LogCheck.findGap(root, rocksLog);
+                damage = LogCheck.checkOpened(root, rocksLog);
             }
             return damage.isEmpty() || failInit(damageMessage("(" + damage.get() + ")"));
         } catch (IOException | RocksDBException failure) {

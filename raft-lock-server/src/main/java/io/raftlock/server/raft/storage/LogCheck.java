@@ -62,13 +62,28 @@ final class LogCheck {
                             .formatted(manifestName, Files.size(manifest), floor.manifestBytes()));
         }
         try (RocksLog entries = RocksLog.openReadOnly(log)) {
-            if (entries.sequence() < floor.sequence()) {
-                return Optional.of(
-                        "it has %d of its %d writes, so a *.log file was deleted or shortened"
-                                .formatted(entries.sequence(), floor.sequence()));
-            }
-            return findGap(root, entries);
+            Optional<String> loss = findMissingEnd(entries, floor);
+            return loss.isPresent() ? loss : findGap(root, entries);
         }
+    }
+
+    /**
+     * Describes what a log has lost that was prepared and then opened. A write-ahead file can be
+     * deleted in between, and a log without a floor has not been checked for gaps yet.
+     */
+    static Optional<String> checkOpened(Path root, RocksLog log)
+            throws IOException, RocksDBException {
+        Optional<LogFloor.Position> floor = LogFloor.read(root);
+        return floor.isPresent() ? findMissingEnd(log, floor.get()) : findGap(root, log);
+    }
+
+    private static Optional<String> findMissingEnd(RocksLog log, LogFloor.Position floor)
+            throws RocksDBException {
+        return log.sequence() < floor.sequence()
+                ? Optional.of(
+                        "it has %d of its %d writes, so a *.log file was deleted or shortened"
+                                .formatted(log.sequence(), floor.sequence()))
+                : Optional.empty();
     }
 
     /** Describes the first entry that is missing between the snapshot and the end of the log. */

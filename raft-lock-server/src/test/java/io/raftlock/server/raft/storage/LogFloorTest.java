@@ -89,6 +89,21 @@ class LogFloorTest {
         assertThat(StoredFiles.checksums(copy)).isEqualTo(before);
     }
 
+    @Test
+    void aWalThatIsDeletedBetweenTheCheckAndTheOpeningIsMissed() throws Exception {
+        append(1, 5);
+        Path copy = killed();
+        Path directory = copy.resolve("log");
+        assertThat(LogCheck.prepare(copy, directory)).isEmpty();
+
+        Files.delete(StoredFiles.find(directory, ".log"));
+
+        try (RocksLog opened = RocksLog.open(directory)) {
+            assertThat(LogCheck.checkOpened(copy, opened).orElse("whole"))
+                    .contains("it has 0 of its 5 writes");
+        }
+    }
+
     /** Each write to the manifest is a sync. */
     @Test
     void entriesDoNotWriteToTheManifestWhileAnOlderWalAwaitsItsFlush() throws IOException {
