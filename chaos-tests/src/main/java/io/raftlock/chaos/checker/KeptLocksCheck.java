@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /**
  * One crash, pause or cut per TTL costs a client no lock, as long as it reaches another node. This
  * applies to the clients that reach only some nodes, which have the default settings and always
- * hold locks.
+ * hold locks. It holds while name look-ups fail, too.
  */
 final class KeptLocksCheck extends Check {
     private static final long TTL_NANOS = Duration.ofSeconds(10).toNanos();
@@ -67,8 +67,13 @@ final class KeptLocksCheck extends Check {
         private final Set<String> nodes;
         private final Set<String> reached;
 
+        /** Until then, some nodes may be of a release that does not keep the promise. */
+        private final long sinceNanos;
+
         /** The faults of the nodes and of this client. */
         private final List<FaultInterval> faults;
+
+        private final List<FaultInterval> nameFailures;
 
         Promise(RunHistory history, NodeStarts starts, Event.Noted reach) {
             this.history = history;
@@ -78,14 +83,21 @@ final class KeptLocksCheck extends Check {
                             .map(Event.NodeStarted::node)
                             .collect(Collectors.toSet());
             reached = Set.of(reach.text().split(","));
+            sinceNanos = reach.atNanos();
+            nameFailures = history.faults().stream().filter(Promise::isOfNames).toList();
             faults =
                     history.faults().stream()
+                            .filter(fault -> !isOfNames(fault))
                             .filter(
                                     fault ->
                                             fault.targets().contains(reach.where())
                                                     || fault.targets().stream()
                                                             .anyMatch(nodes::contains))
                             .toList();
+        }
+
+        private static boolean isOfNames(FaultInterval fault) {
+            return fault.kind().equals(FaultKind.NAME_FAILURE.name());
         }
 
         /** A fault that stops all keep-alives ends a lease just under a TTL after it began. */
@@ -100,7 +112,8 @@ final class KeptLocksCheck extends Check {
             long fromNanos = nanos - TTL_NANOS;
             List<FaultInterval> recent =
                     faults.stream().filter(fault -> fault.touches(fromNanos, nanos)).toList();
-            return recent.stream().allMatch(fault -> isCovered(fault) && isAlone(fault))
+            return nanos >= sinceNanos
+                    && recent.stream().allMatch(fault -> isCovered(fault) && isAlone(fault))
                     && history.all(Event.NodeStarted.class)
                             .noneMatch(start -> isInTheWay(start, recent, nanos))
                     && history.stalls().within(fromNanos, nanos).compareTo(MOST_STALLED) <= 0
@@ -134,13 +147,22 @@ final class KeptLocksCheck extends Check {
             if (start.atNanos() > nanos) {
                 return false;
             }
-            long readyNanos = starts.readyNanos(start.node(), start.atNanos());
+            long readyNanos = readyNanos(start);
             return recent.stream()
                             .anyMatch(
                                     fault ->
                                             !fault.targets().contains(start.node())
                                                     && readyNanos > fault.beganNanos())
                     || (reached.equals(Set.of(start.node())) && readyNanos > nanos - TTL_NANOS);
+        }
+
+        /** A node that starts while look-ups fail knows no address until they work again. */
+        private long readyNanos(Event.NodeStarted start) {
+            long runningNanos = starts.readyNanos(start.node(), start.atNanos());
+            return nameFailures.stream()
+                    .filter(failure -> failure.touches(start.atNanos(), runningNanos))
+                    .mapToLong(FaultInterval::endedNanos)
+                    .reduce(runningNanos, Math::max);
         }
     }
 }

@@ -15,9 +15,12 @@ import io.raftlock.server.format.Formats;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -110,23 +113,7 @@ public record Validity(List<String> reasons) {
 
     private static void checkKeys(Evidence evidence, List<String> reasons) {
         RunHistory history = evidence.history();
-        history.all(ClientStarted.class)
-                .filter(started -> started.workload().equals("REDISSON"))
-                .map(ClientStarted::client)
-                .distinct()
-                .filter(
-                        client ->
-                                history.operations().stream()
-                                        .noneMatch(
-                                                call ->
-                                                        call.isOk()
-                                                                && call.invoked()
-                                                                        .client()
-                                                                        .equals(client)))
-                .forEach(
-                        client ->
-                                reasons.add(
-                                        "the Redisson client %s got no lock".formatted(client)));
+        checkRedisson(history, reasons);
         boolean hasRedis = hasWorkload(REDIS_WORKLOAD, evidence);
         KeyContention contention = KeyContention.of(evidence);
         if (hasRedis && evidence.ledger().keyChanges().isEmpty()) {
@@ -134,6 +121,29 @@ public record Validity(List<String> reasons) {
         } else if (hasRedis && (contention.redisBlocked() == 0 || contention.javaBlocked() == 0)) {
             reasons.add("Redis clients and Java clients did not block each other");
         }
+    }
+
+    /** Judges each host, because a fault may end one of its processes as soon as it starts. */
+    private static void checkRedisson(RunHistory history, List<String> reasons) {
+        Set<String> served = new HashSet<>();
+        history.operations().stream()
+                .filter(Operation::isOk)
+                .forEach(call -> served.add(call.invoked().client()));
+        Map<String, Boolean> byHost = new TreeMap<>();
+        history.all(ClientStarted.class)
+                .filter(started -> started.workload().equals("REDISSON"))
+                .forEach(
+                        started ->
+                                byHost.merge(
+                                        started.process(),
+                                        served.contains(started.client()),
+                                        Boolean::logicalOr));
+        byHost.forEach(
+                (host, isServed) -> {
+                    if (!isServed) {
+                        reasons.add("the Redisson client on %s got no lock".formatted(host));
+                    }
+                });
     }
 
     private static void checkHttp(Evidence evidence, List<String> reasons) {

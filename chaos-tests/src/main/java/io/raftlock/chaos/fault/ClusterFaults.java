@@ -95,6 +95,7 @@ public final class ClusterFaults implements Injector {
             case CLOSE -> network.connections().close(targets);
             case REFUSE -> network.connections().refuse(targets, step.pick());
             case SWIZZLE -> network.swizzle(step);
+            case NAME_FAILURE -> network.failNames(targets, amount);
             case WALL_JUMP -> ClockFaults.wallJump(hit, amount);
             case WALL_STROBE -> ClockFaults.wallStrobe(hit, amount);
             case CLOCK_RATE -> ClockFaults.rate(hit, step.amount());
@@ -109,6 +110,8 @@ public final class ClusterFaults implements Injector {
             case WIPED_DISK -> loseDisks(hit, DataFolder::wipe);
             case NEW_VOLUME -> loseDisks(hit, DataFolder::remount);
             case WRONG_DATA_DIR -> loseDisks(hit, DataFolder::misspell);
+            case DELETED_WAL ->
+                    new DeletedWalFault(hit, processes, facts, amount, System.nanoTime());
             case REPLACE_MEMBER -> members.replace(hit.get(0), step.holdMillis(), step.pick());
             case SHRINK_AND_GROW -> members.removeAndAdd(hit.get(0), step.holdMillis());
             case SLOW_APPLY -> new SlowApply(hit, amount);

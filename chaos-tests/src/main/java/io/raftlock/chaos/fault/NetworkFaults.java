@@ -5,6 +5,7 @@ import io.raftlock.chaos.net.Shape;
 import io.raftlock.chaos.schedule.Role;
 import io.raftlock.chaos.schedule.Step;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -129,6 +130,12 @@ final class NetworkFaults {
     /** Returns the faults that end connections between the same hosts. */
     ConnectionFaults connections() {
         return new ConnectionFaults(plan, nodes, everybody());
+    }
+
+    ActiveFault failNames(Targets targets, Duration timeout) {
+        return NameFailure.begin(
+                targets.all().stream().map(name -> plan.network().host(name).hostsFile()).toList(),
+                timeout);
     }
 
     ActiveFault swizzle(Step step) {

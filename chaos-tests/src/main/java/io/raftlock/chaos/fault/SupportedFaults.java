@@ -55,6 +55,8 @@ public final class SupportedFaults {
                     WIPED_DISK,
                     NEW_VOLUME,
                     WRONG_DATA_DIR,
+                    DELETED_WAL,
+                    NAME_FAILURE,
                     REPLACE_MEMBER,
                     SHRINK_AND_GROW,
                     SNAPSHOT_INSTALL,

@@ -6,7 +6,10 @@ import io.raftlock.harness.host.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
@@ -16,13 +19,17 @@ import java.nio.file.Path;
 public final class DataFolder {
     private static final String AWAY = "-away";
     private static final String MISSPELT = "-misspelt";
+    private static final String DELETED_WAL = "-deleted-wal";
+    private static final String LOG = "log";
 
     private final Path folder;
     private final Path configFile;
     private final Path away;
     private final Path misspelt;
+    private final Path deletedWal;
     private boolean isLost;
     private boolean isNew;
+    private boolean lacksWal;
 
     /**
      * @param folder as the configuration names it
@@ -33,6 +40,7 @@ public final class DataFolder {
         this.configFile = configFile;
         away = folder.resolveSibling(folder.getFileName() + AWAY);
         misspelt = folder.resolveSibling(folder.getFileName() + MISSPELT);
+        deletedWal = folder.resolveSibling(folder.getFileName() + DELETED_WAL);
     }
 
     /** The disk is gone with all that was on it. */
@@ -52,6 +60,38 @@ public final class DataFolder {
     /** The configuration names a directory that is not there; the right one stays where it is. */
     public void misspell() {
         lose(() -> rename(folder, misspelt));
+    }
+
+    /**
+     * Takes the write-ahead files away. Unlike the other changes, it may be made while the node
+     * runs, which then writes to the files as if they had been deleted.
+     */
+    public void deleteWal() {
+        Unchecked.run(() -> moveWal(folder.resolve(LOG), Files.createDirectories(deletedWal)));
+        lacksWal = true;
+    }
+
+    /** Puts the write-ahead files back. Returns when a power failure cannot undo that. */
+    public void restoreWal() {
+        Unchecked.run(
+                () -> {
+                    moveWal(deletedWal, folder.resolve(LOG));
+                    Folders.delete(deletedWal);
+                    sync(folder.resolve(LOG));
+                });
+        lacksWal = false;
+    }
+
+    private static void moveWal(Path from, Path to) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(from, "*.log")) {
+            for (Path file : files) {
+                try {
+                    Files.move(file, to.resolve(file.getFileName()));
+                } catch (NoSuchFileException | FileAlreadyExistsException obsolete) {
+                    // RocksDB has just deleted the file, or has reused its number.
+                }
+            }
+        }
     }
 
     /**
@@ -92,7 +132,7 @@ public final class DataFolder {
 
     /** Whether the node has the data with which it is a member. */
     public boolean isSettled() {
-        return !isLost && !isNew;
+        return !isLost && !isNew && !lacksWal;
     }
 
     /**
@@ -118,8 +158,12 @@ public final class DataFolder {
     }
 
     private void syncParent() throws IOException {
-        try (FileChannel parent = FileChannel.open(folder.resolveSibling(""))) {
-            parent.force(true);
+        sync(folder.resolveSibling(""));
+    }
+
+    private static void sync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory)) {
+            channel.force(true);
         }
     }
 

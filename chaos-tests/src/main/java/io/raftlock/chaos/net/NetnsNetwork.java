@@ -29,16 +29,15 @@ public final class NetnsNetwork implements Network {
     private final Set<Ability> abilities;
     private final PacketFilter filter;
     private final LinkQueues queues;
-    private final Path hostsFile;
+    private final Path folder;
     private long resets;
     private Set<Link> refused = Set.of();
 
-    private NetnsNetwork(
-            Cleanup cleanup, NetnsLayout layout, Set<Ability> abilities, Path hostsFile) {
+    private NetnsNetwork(Cleanup cleanup, NetnsLayout layout, Set<Ability> abilities, Path folder) {
         this.cleanup = cleanup;
         this.layout = layout;
         this.abilities = abilities;
-        this.hostsFile = hostsFile;
+        this.folder = folder;
         filter = new PacketFilter(layout.ports(), abilities.contains(Ability.DUPLICATION));
         queues = new LinkQueues(layout.ports());
     }
@@ -47,7 +46,7 @@ public final class NetnsNetwork implements Network {
      * Makes the hosts.
      *
      * @param hosts names of all of them, each of which is a word
-     * @param folder for the file of their addresses
+     * @param folder for the files of their addresses
      * @throws IllegalStateException if this machine cannot do it; the message says why
      */
     public static NetnsNetwork create(
@@ -55,10 +54,9 @@ public final class NetnsNetwork implements Network {
         capabilities.require(Capability.NAMESPACES);
         capabilities.require(Capability.PACKET_FILTER);
         NetnsLayout layout = NetnsLayout.create(cleanup, "10.77.0", hosts);
-        Path hostsFile = folder.toAbsolutePath().resolve("hosts");
-        layout.writeHosts(hostsFile);
         NetnsNetwork network =
-                new NetnsNetwork(cleanup, layout, abilities(capabilities), hostsFile);
+                new NetnsNetwork(cleanup, layout, abilities(capabilities), folder.toAbsolutePath());
+        hosts.forEach(name -> layout.writeHosts(network.host(name).hostsFile()));
         network.filter(network.filter.tables());
         return network;
     }
@@ -66,7 +64,11 @@ public final class NetnsNetwork implements Network {
     @Override
     public Host host(String name) {
         Port port = port(name);
-        return new Host(name, port.address(), hostsFile, NetnsLayout.prefix(port.namespace()));
+        return new Host(
+                name,
+                port.address(),
+                folder.resolve(name + ".hosts"),
+                NetnsLayout.prefix(port.namespace()));
     }
 
     @Override

@@ -48,6 +48,7 @@ public final class ChaosNode implements Victim, AutoCloseable {
     private final NodeProgram program;
     private NodeProgram nextProgram;
     private ServerProcess process;
+    private boolean runsThisBuild;
 
     private int life;
     private boolean isWanted;
@@ -106,6 +107,11 @@ public final class ChaosNode implements Victim, AutoCloseable {
     @Override
     public void upgrade() {
         nextProgram = program;
+    }
+
+    /** Whether the last start was with this build, not with an earlier release. */
+    public boolean runsThisBuild() {
+        return runsThisBuild;
     }
 
     private String yaml(List<String> members) {
@@ -173,6 +179,7 @@ public final class ChaosNode implements Victim, AutoCloseable {
         process.environment().put(JournalObserver.VARIABLE, journal);
         running.accept(true);
         process.start();
+        runsThisBuild = nextProgram.equals(program);
         life++;
         isWanted = false;
         isReported = false;

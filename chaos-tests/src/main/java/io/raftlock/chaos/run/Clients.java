@@ -57,14 +57,10 @@ final class Clients {
                 .toList();
     }
 
-    /**
-     * Draws the programs of a run that begins with nodes of 0.3.0, which refuse Redisson and do not
-     * relay.
-     */
-    static List<String> drawForUpgrade(long seed) {
+    /** Draws the programs of a run that begins with nodes of 0.3.0, which refuse Redisson. */
+    static List<String> drawWithoutRedisson(long seed) {
         return draw(seed).stream()
                 .filter(name -> !name.equals(WorkloadKind.REDISSON.name()))
-                .filter(name -> !needsRelay(name))
                 .toList();
     }
 

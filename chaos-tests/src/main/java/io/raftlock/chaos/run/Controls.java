@@ -55,6 +55,7 @@ final class Controls {
                     new Control("control-latches", "A_LATCH_OPENS_EARLY", List.of(21)),
                     new Control("control-sets", "A_SET_OMITS_ITS_LAST_LOCK", List.of(11)),
                     new Control("control-sets", "A_DETACHED_HOLD_ENDS_AT_ONCE", List.of(11, 20)),
+                    new Control("control-wal", "A_DELETED_WAL_GOES_UNNOTICED", List.of(2, 3, 5, 8)),
                     new Control("control-disk", "WIPED_NODES_VOTE_AGAIN", List.of(2, 3, 5, 8)),
                     new Control(
                             "control-recalls",

@@ -95,7 +95,9 @@ final class Driver {
         if (schedule.tls()) {
             addUsers();
         }
-        processes.limitReach(schedule);
+        if (!schedule.upgrades()) {
+            processes.limitReach(schedule);
+        }
         processes.clients().values().forEach(ClientProcess::start);
         until("each client has had a successful call", START_BOUND, this::allClientsAnswered);
         pass(durations.warmUp());
@@ -124,7 +126,20 @@ final class Driver {
         Duration maxPauses = isLongRun() ? length : Duration.ZERO;
         timeline = timelineOf(schedule.steps());
         timeline.allowPauses(maxPauses, this::isMajorityUp, this::hasBacklog);
-        until("the faults are over", length.plus(maxPauses).plusSeconds(120), timeline::isOver);
+        Duration bound = length.plus(maxPauses).plusSeconds(120);
+        if (schedule.upgrades()) {
+            // Nodes of an earlier release may not relay.
+            until("the upgrade is complete", bound, () -> timeline.isOver() || isUpgraded());
+            processes.limitReach(schedule);
+        }
+        until(
+                "the faults are over",
+                bound.minusNanos(System.nanoTime() - phaseNanos),
+                timeline::isOver);
+    }
+
+    private boolean isUpgraded() {
+        return processes.nodes().values().stream().allMatch(ChaosNode::runsThisBuild) && isWhole();
     }
 
     private boolean hasBacklog() {

@@ -20,11 +20,16 @@ import java.util.stream.Stream;
 
 /**
  * Finds errors in the logs of nodes and clients that no fault explains. Only faults of disks
- * explain errors.
+ * explain errors, and failing names those of Redisson's resolver.
  */
 final class NodeComplaints {
     /** How long after a fault an error can still come from it. */
     private static final long LATER_NANOS = 5_000_000_000L;
+
+    /** How long a JVM remembers that a look-up failed. */
+    private static final long NEGATIVE_CACHE_NANOS = 10_000_000_000L;
+
+    private static final String UNRESOLVED = " ERROR ServiceManager - Unable to resolve redis";
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -121,15 +126,12 @@ final class NodeComplaints {
         if (!Files.exists(log)) {
             return List.of();
         }
-        List<FaultInterval> disk =
-                history.faults().stream()
-                        .filter(fault -> FaultKind.valueOf(fault.kind()).isOfDisks())
-                        .filter(fault -> fault.targets().contains(node))
-                        .toList();
+        List<FaultInterval> faults =
+                history.faults().stream().filter(fault -> fault.targets().contains(node)).toList();
         return LogScan.DEFAULT
                 .allowing(OF_THE_ENGINE)
                 .allowing(OF_REDISSON)
-                .scan(log, line -> disk.stream().noneMatch(fault -> explains(fault, line)))
+                .scan(log, line -> faults.stream().noneMatch(fault -> explains(fault, line)))
                 .stream()
                 .<Event>map(
                         line ->
@@ -139,9 +141,18 @@ final class NodeComplaints {
     }
 
     private boolean explains(FaultInterval fault, String line) {
+        FaultKind kind = FaultKind.valueOf(fault.kind());
+        if (kind == FaultKind.NAME_FAILURE) {
+            return line.contains(UNRESOLVED)
+                    && isWithin(fault, NEGATIVE_CACHE_NANOS + LATER_NANOS, line);
+        }
+        return kind.isOfDisks() && isWithin(fault, LATER_NANOS, line);
+    }
+
+    private boolean isWithin(FaultInterval fault, long laterNanos, String line) {
         // A line's timestamp is rounded down to a millisecond.
         return timesOf(line).stream()
-                .anyMatch(at -> fault.touches(at - LATER_NANOS, at + NANOS_PER_MILLI - 1));
+                .anyMatch(at -> fault.touches(at - laterNanos, at + NANOS_PER_MILLI - 1));
     }
 
     /** Returns the possible times of a line. A line without a timestamp gets the end of the run. */

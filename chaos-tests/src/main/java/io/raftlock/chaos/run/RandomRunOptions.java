@@ -71,7 +71,8 @@ final class RandomRunOptions {
     @Option(
             names = "--tls",
             negatable = true,
-            description = "Whether a random run has TLS and users (default: if its seed is odd).")
+            description =
+                    "Whether a random run has TLS and users (default: yes, except with --resets, --half-working or --server).")
     private @Nullable Boolean tls;
 
     @Option(
@@ -132,9 +133,8 @@ final class RandomRunOptions {
     Schedule draw(Capabilities machine, Layout layout, long from) {
         Set<FaultKind> kinds = TestBed.possible(layout, machine).kinds();
         kinds.remove(FaultKind.UPGRADE);
-        if (usesOtherBuild()) {
-            // Its nodes may not relay.
-            kinds.remove(FaultKind.UNREACHABLE);
+        if (server != null) {
+            kinds.removeIf(FaultKind::defeatsEarlierReleases);
         }
         if (upgradeFrom != null) {
             // Without its last old member, the cluster raises its format, and that node cannot
@@ -170,14 +170,16 @@ final class RandomRunOptions {
         Schedule faults = Schedules.draw(from, nodes, clients, kinds, millis);
         return (upgradeFrom == null ? faults : UpgradeSchedules.addTo(faults))
                 .withLoad(load)
-                .withTls(tls == null ? server == null && from % 2 != 0 : tls);
+                .withTls(tls == null ? server == null : tls);
     }
 
     private List<String> drawClients(long from) {
         if (server != null) {
             return Clients.drawForOtherBuild(from);
         }
-        return upgradeFrom == null ? Clients.draw(from) : Clients.drawForUpgrade(from);
+        return upgradeFrom == null || release(upgradeFrom).servesRedisson()
+                ? Clients.draw(from)
+                : Clients.drawWithoutRedisson(from);
     }
 
     /** Returns the release that the schedule upgrades from, or null if it has no upgrade. */
@@ -188,14 +190,15 @@ final class RandomRunOptions {
         require(
                 upgradeFrom == null || schedule.upgrades(),
                 "this schedule upgrades no node, so it would test only the earlier release: omit --upgrade-from, or use --server");
-        if (upgradeFrom == null) {
-            return null;
-        }
-        Optional<Distribution> found = Distribution.in(upgradeFrom.toAbsolutePath());
+        return upgradeFrom == null ? null : release(upgradeFrom);
+    }
+
+    private Distribution release(Path folder) {
+        Optional<Distribution> found = Distribution.in(folder.toAbsolutePath());
         require(
                 found.isPresent(),
                 "--upgrade-from needs a commit or a directory with the server jar and lib, but was "
-                        + upgradeFrom);
+                        + folder);
         return found.orElseThrow();
     }
 

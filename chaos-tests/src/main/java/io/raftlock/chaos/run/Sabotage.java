@@ -20,6 +20,10 @@ public final class Sabotage {
     /** System property with the folder of the server's sources. */
     public static final String SOURCES_PROPERTY = "raftlock.sources";
 
+    private static final SourceChange IGNORES_THE_FLOOR =
+            new SourceChange(
+                    "raft/storage/LogFloor", "bytes.length != BYTES || disk.isEmpty()", "true");
+
     /**
      * Bugs that the simulation does not have, most of them because it has no disks and no real
      * Raft.
@@ -35,10 +39,8 @@ public final class Sabotage {
                                                     "new WriteOptions().setSync(true)",
                                                     "new WriteOptions().setSync(false)")),
                                     // Nodes would otherwise notice the loss, and not start.
-                                    new SourceChange(
-                                            "raft/storage/LogCheck",
-                                            "if (floor.isPresent())",
-                                            "if (false)"))),
+                                    IGNORES_THE_FLOOR)),
+                    Map.entry("A_DELETED_WAL_GOES_UNNOTICED", List.of(IGNORES_THE_FLOOR)),
                     Map.entry(
                             "A_RESIZE_WAITS_UNTIL_THE_SEMAPHORE_IS_FREE",
                             List.of(

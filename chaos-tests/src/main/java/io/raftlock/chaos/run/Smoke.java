@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The runs of every build: five that must pass, and a negative control that must fail. */
+/** The runs of every build: six that must pass, and a negative control that must fail. */
 public final class Smoke {
     /** Schedules of runs that must pass. */
     public static final List<String> PASSING =
-            List.of("smoke-a", "smoke-b", "smoke-c", "reach", "half-working");
+            List.of("smoke-a", "smoke-b", "smoke-c", "reach", "names-and-files", "half-working");
 
     private Smoke() {}
 

@@ -75,6 +75,8 @@ public enum FaultKind {
     JAM(FaultCategory.PACKET, 5_000, LEADER, FOLLOWER, CLIENT),
     /** Links are cut one after the other, and restored in another order. */
     SWIZZLE(FaultCategory.PARTITION, 10_000, ALL_NODES),
+    /** Name look-ups fail, after at most this many milliseconds. */
+    NAME_FAILURE(FaultCategory.PACKET, 5_000, EVERYBODY),
 
     // -- clocks
 
@@ -113,6 +115,11 @@ public enum FaultKind {
     NEW_VOLUME(FaultCategory.DISK, 5_000, LEADER, FOLLOWER, MINORITY, MAJORITY),
     /** The same with another data directory in the configuration. */
     WRONG_DATA_DIR(FaultCategory.DISK, 5_000, LEADER, FOLLOWER, MINORITY, MAJORITY),
+    /**
+     * Its write-ahead files are deleted, and it is killed and restarted this many milliseconds
+     * later. The files are restored at the end.
+     */
+    DELETED_WAL(FaultCategory.DISK, 5_000, LEADER, FOLLOWER, MINORITY, MAJORITY, ALL_NODES),
     /** Down until the others have truncated the log that it needs. */
     SNAPSHOT_INSTALL(FaultCategory.KILL, 5_000, FOLLOWER),
     /** Delay of some entries when they are applied, in milliseconds. */
@@ -201,9 +208,17 @@ public enum FaultKind {
         return category == FaultCategory.DISK;
     }
 
-    /** Whether its targets run without their data until its end. */
+    /** Whether its targets run without their data, or a part of it, until its end. */
     public boolean losesData() {
-        return this == WIPED_DISK || this == NEW_VOLUME || this == WRONG_DATA_DIR;
+        return this == WIPED_DISK
+                || this == NEW_VOLUME
+                || this == WRONG_DATA_DIR
+                || this == DELETED_WAL;
+    }
+
+    /** Whether nodes before 0.5.0 are known to fail under it. */
+    public boolean defeatsEarlierReleases() {
+        return this == UNREACHABLE || this == DELETED_WAL;
     }
 
     /** Whether its target leaves the cluster for a while. At most one such fault may be active. */

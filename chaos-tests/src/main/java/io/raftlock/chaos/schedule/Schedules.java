@@ -13,12 +13,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Generates schedules from seeds. Each run uses only some kinds of faults. That tests their
- * combinations more thoroughly than runs with all kinds (swarm testing, as in TigerBeetle's
- * simulator).
+ * Generates schedules from seeds. Each five minutes of a run use only some kinds of faults. That
+ * tests their combinations more thoroughly than runs with all kinds (swarm testing, as in
+ * TigerBeetle's simulator).
  */
 public final class Schedules {
     private static final int LEAST_KINDS = 4;
+    private static final int SECTION_MILLIS = 300_000;
     private static final int RECOVERY_MILLIS = 4_000;
     private static final int OVERLAP_PERCENT = 25;
     private static final int RESET_GAP_MILLIS = 700;
@@ -88,7 +89,20 @@ public final class Schedules {
                         .uniqueElements()
                         .ofMinSize(Math.min(LEAST_KINDS, all.size()))
                         .ofMaxSize(all.size());
-        Arbitrary<Step> kinds = step(drawn(subsets, random));
+        for (long from = 0; from < millis; from += SECTION_MILLIS) {
+            Arbitrary<Step> kinds = step(drawn(subsets, random));
+            extend(empty, steps, kinds, all, Math.min(millis, from + SECTION_MILLIS), random);
+        }
+    }
+
+    /** Adds steps of some kinds, with the crashes that they need, until a length is reached. */
+    private static void extend(
+            Schedule empty,
+            List<Step> steps,
+            Arbitrary<Step> kinds,
+            List<FaultKind> all,
+            long millis,
+            Random random) {
         boolean wasAlone = false;
         while (empty.with(steps).lengthMillis() < millis) {
             Step next = next(steps, drawn(kinds, random), random);
@@ -103,7 +117,8 @@ public final class Schedules {
             }
             wasAlone = isAlone;
             steps.addAll(all.contains(FaultKind.KILL) ? amongCrashes(next, random) : List.of(next));
-            if (next.kind().changesMembers() && random.nextBoolean()) {
+            if (next.kind() == FaultKind.NAME_FAILURE
+                    || (next.kind().changesMembers() && random.nextBoolean())) {
                 steps.addAll(newLeader(all, random));
             }
         }
@@ -119,7 +134,10 @@ public final class Schedules {
                 : List.of(next);
     }
 
-    /** Takes the leader away while it changes the members, so that the next one must go on. */
+    /**
+     * Takes the leader away during the last step, so that the next one must complete a member
+     * change, or must be found without names.
+     */
     private static List<Step> newLeader(List<FaultKind> all, Random random) {
         List<FaultKind> kinds =
                 Stream.of(FaultKind.KILL, FaultKind.ISOLATE).filter(all::contains).toList();
@@ -194,8 +212,10 @@ public final class Schedules {
                     Arbitraries.integers().between(3_000, 8_000);
             // Some outlast the default TTL.
             case UNREACHABLE -> Arbitraries.integers().between(3_000, 14_000);
+            // The leader is lost meanwhile, and some outlast a TTL after that.
+            case NAME_FAILURE -> Arbitraries.integers().between(7_000, 17_000);
             // The node must have time to start and to be refused.
-            case WIPED_DISK, NEW_VOLUME, WRONG_DATA_DIR ->
+            case WIPED_DISK, NEW_VOLUME, WRONG_DATA_DIR, DELETED_WAL ->
                     Arbitraries.integers().between(4_000, 8_000);
             case REPLACE_MEMBER -> Arbitraries.integers().between(8_000, 12_000);
             case SHRINK_AND_GROW -> Arbitraries.integers().between(14_000, 20_000);
@@ -251,6 +271,10 @@ public final class Schedules {
             case STARVE -> Arbitraries.integers().between(3, 10);
             case SLOW_DISK -> Arbitraries.integers().between(20, 500);
             case SLOW_APPLY -> Arbitraries.integers().between(500, 1_500);
+            // A refusal, or the usual timeout of a resolver.
+            case NAME_FAILURE -> Arbitraries.of(0, 5_000);
+            // Before, while and after a node saves its entries again.
+            case DELETED_WAL -> Arbitraries.of(0, 500, 2_500);
             case KILL,
                     STOP,
                     UPGRADE,

@@ -89,6 +89,31 @@ class KeptLocksCheckTest {
         assertThat(violations("n2,n3")).hasSize(violations);
     }
 
+    @Test
+    void failingNamesAreNoExcuse() {
+        run.fault(0, "NAME_FAILURE", "n1 n2 n3 c1", 27_000, 42_000, "yes");
+        run.fault(1, "KILL", "n1", 30_000, 32_000, "yes");
+
+        assertThat(violations("n2,n3")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"29000, 1", "31000, 0"})
+    void aNodeThatStartsWithoutNamesIsStartingUntilTheyReturn(long returned, int violations) {
+        run.fault(0, "NAME_FAILURE", "n1 n2 n3 c1", 15_000, returned, "yes");
+        start("n3", 20_000, 22_000);
+        run.fault(1, "KILL", "n1", 30_000, 32_000, "yes");
+
+        assertThat(violations("n2,n3")).hasSize(violations);
+    }
+
+    @Test
+    void lossesBeforeTheEndOfAnUpgradeAreNotJudged() {
+        run.event(new Event.Noted(40_000 * MILLI, Event.Noted.REACH, "c1", "n2,n3"));
+
+        assertThat(new KeptLocksCheck().check(run.evidence())).isEmpty();
+    }
+
     private void start(String node, long at, long ready) {
         run.event(new Event.NodeStarted(at * MILLI, node, 1, 1));
         run.seenWell(node, "FOLLOWER", ready);

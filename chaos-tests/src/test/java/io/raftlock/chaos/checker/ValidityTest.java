@@ -118,6 +118,17 @@ class ValidityTest {
     }
 
     @Test
+    void eachHostWithRedissonNeedsALockButNotEachOfItsProcesses() {
+        goodRun();
+        run.event(new Event.ClientStarted(0, "c1", "A", "REDISSON", 1));
+        run.event(new Event.ClientStarted(0, "c1", "B", "REDISSON", 2));
+        run.event(new Event.ClientStarted(0, "c2", "C", "REDISSON", 3));
+
+        assertThat(reasons(CheckSettings.DEFAULT))
+                .containsExactly("the Redisson client on c2 got no lock");
+    }
+
+    @Test
     void idleHttpCallersIdleMinimumHoldsAndAnIncompleteUpgradeMakeItInvalid() {
         goodRun();
         run.event(new Event.ClientStarted(0, "c2", "B", "HTTP_CALLERS", 2));

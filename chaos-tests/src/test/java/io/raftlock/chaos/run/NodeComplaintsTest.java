@@ -34,6 +34,8 @@ class NodeComplaintsTest {
                             new Event.FaultEnded(20 * SECOND, 0, "SYNC_ERROR", "proof"),
                             new Event.FaultBegan(30 * SECOND, 1, "KILL", "n1", "n1", 1),
                             new Event.FaultEnded(40 * SECOND, 1, "KILL", "proof"),
+                            new Event.FaultBegan(50 * SECOND, 2, "NAME_FAILURE", "c1,n1", "n1", 1),
+                            new Event.FaultEnded(55 * SECOND, 2, "NAME_FAILURE", "proof"),
                             new Event.PhaseBegan(90 * SECOND, Event.Phase.STOP)));
 
     @Test
@@ -52,6 +54,25 @@ class NodeComplaintsTest {
     void anErrorInTheMillisecondInWhichTheFaultBeganHasAReason() throws IOException {
         assertThat(found("n1", "00:00:10.000")).isEmpty();
         assertThat(found("n1", "00:00:09.999")).hasSize(1);
+    }
+
+    @Test
+    void failingNamesExplainOnlyRedissonsLookUpsUntilItsCacheExpires() throws IOException {
+        String unresolved = "Z ERROR ServiceManager - Unable to resolve rediss://n1:9300";
+        List<String> lines =
+                List.of(
+                        "2026-01-01T00:00:49.000" + unresolved,
+                        "2026-01-01T00:00:52.000Z ERROR Other - Unable to resolve n1",
+                        "2026-01-01T00:00:52.000" + unresolved,
+                        "2026-01-01T00:01:09.000" + unresolved,
+                        "2026-01-01T00:01:11.000" + unresolved);
+        Path log = Files.write(folder.resolve("c1.err"), lines);
+
+        assertThat(
+                        new NodeComplaints(history, List.of(START.getEpochSecond() * SECOND))
+                                .of("c1", log))
+                .extracting(event -> ((Event.Noted) event).text())
+                .containsExactly(lines.get(0), lines.get(1), lines.get(4));
     }
 
     @Test

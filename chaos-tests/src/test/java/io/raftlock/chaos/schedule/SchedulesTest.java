@@ -89,6 +89,7 @@ class SchedulesTest {
     void anUpgradeReachesEachNodeOnceAndMovesNoOtherStep() {
         Set<FaultKind> upgrade = EnumSet.of(FaultKind.UPGRADE);
         Set<FaultKind> others = EnumSet.complementOf(EnumSet.of(FaultKind.UPGRADE));
+        others.removeIf(FaultKind::defeatsEarlierReleases);
         Schedule faults = drawn(4).only(others);
         int interval = (int) faults.lengthMillis() / 5;
 
@@ -100,6 +101,48 @@ class SchedulesTest {
         assertThat(upgrades)
                 .extracting(Step::afterMillis)
                 .containsExactly(0, interval, interval, interval, interval);
+    }
+
+    @Test
+    void faultsThatEarlierReleasesCannotSurviveWaitForTheEndOfTheUpgrade() {
+        Set<FaultKind> kinds = EnumSet.of(FaultKind.DELETED_WAL, FaultKind.UNREACHABLE);
+        Schedule faults = Schedules.draw(1, 3, CLIENTS, kinds, 600_000);
+
+        Schedule both = UpgradeSchedules.addTo(faults);
+
+        List<FaultKind> order = both.steps().stream().map(Step::kind).toList();
+        assertThat(order.subList(0, 3)).containsOnly(FaultKind.UPGRADE);
+        assertThat(order.subList(3, order.size())).hasSameElementsAs(kinds);
+        assertThat(both.lengthMillis()).isEqualTo(faults.lengthMillis());
+    }
+
+    @Test
+    void aLongScheduleChangesItsKinds() {
+        assertThat(LongStream.range(0, 10))
+                .allSatisfy(
+                        seed ->
+                                assertThat(
+                                                Schedules.draw(seed, 3, CLIENTS, ALL, 1_800_000)
+                                                        .steps()
+                                                        .stream()
+                                                        .map(Step::kind)
+                                                        .distinct())
+                                        .hasSizeGreaterThan(ALL.size() / 2));
+    }
+
+    @Test
+    void theLeaderIsLostDuringEachFailureOfNames() {
+        Set<FaultKind> kinds = EnumSet.of(FaultKind.NAME_FAILURE, FaultKind.KILL);
+        List<Step> steps = Schedules.draw(1, 3, CLIENTS, kinds, 600_000).steps();
+
+        assertThat(IntStream.range(0, steps.size()))
+                .filteredOn(i -> steps.get(i).kind() == FaultKind.NAME_FAILURE)
+                .isNotEmpty()
+                .allMatch(
+                        i ->
+                                steps.get(i + 1).role() == Role.LEADER
+                                        && steps.get(i + 1).afterMillis()
+                                                < steps.get(i).holdMillis());
     }
 
     @Test

@@ -69,8 +69,17 @@ public record Distribution(Path jar) {
 
     /** Whether this build has the command {@code history}, which older ones lack. */
     public boolean hasLockHistory() {
+        return hasClass("io/raftlock/cli/HistoryCommand");
+    }
+
+    /** Whether this build serves Redisson's locks, which older ones refuse. */
+    public boolean servesRedisson() {
+        return hasClass("io/raftlock/server/redis/OtherSentinels");
+    }
+
+    private boolean hasClass(String name) {
         try (JarFile classes = new JarFile(jar.toFile())) {
-            return classes.getEntry("io/raftlock/cli/HistoryCommand.class") != null;
+            return classes.getEntry(name + ".class") != null;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
