@@ -101,8 +101,10 @@ final class HolderCommand implements Callable<Integer> {
             if (heldLock.isPresent()) {
                 print(heldLock.get(), out);
             } else {
-                // The preceding request needed no admin secret, so neither does this one.
-                showUnheld(/* adminSecret= */ "", out);
+                try (LeaderCalls leader = cluster.openLeaderCalls()) {
+                    // The preceding request needed no admin secret, so neither does this one.
+                    showUnheld(leader, /* adminSecret= */ "", out);
+                }
             }
         } catch (LockRefusedException refused) {
             if (refused.code() != RefusalCode.INCOMPATIBLE) {
@@ -125,11 +127,16 @@ final class HolderCommand implements Callable<Integer> {
         if (adminSecret.isEmpty()) {
             return false;
         }
-        LockName lockName = new LockName(name);
-        Optional<Response> response;
         try (LeaderCalls leader = cluster.openLeaderCalls()) {
-            response = leader.askIfSupported(new Request.InspectLock(adminSecret, lockName));
+            return showAsAdmin(leader, adminSecret, out);
         }
+    }
+
+    private boolean showAsAdmin(LeaderCalls leader, String adminSecret, PrintWriter out)
+            throws InterruptedException {
+        LockName lockName = new LockName(name);
+        Optional<Response> response =
+                leader.askIfSupported(new Request.InspectLock(adminSecret, lockName));
         if (response.isEmpty()) {
             return false;
         }
@@ -138,7 +145,7 @@ final class HolderCommand implements Callable<Integer> {
         } else if (response.get() instanceof Response.Refused refused) {
             throw new CommandException(ExitCode.CANNOT_START, refused.message());
         } else {
-            showUnheld(adminSecret, out);
+            showUnheld(leader, adminSecret, out);
         }
         return true;
     }
@@ -168,20 +175,18 @@ final class HolderCommand implements Callable<Integer> {
      * Prints the state of a name that has no holders. A latch is not reported as free, because its
      * name cannot be locked.
      */
-    private void showUnheld(String adminSecret, PrintWriter out) throws InterruptedException {
-        try (LeaderCalls leader = cluster.openLeaderCalls()) {
-            LockView view = LockView.fetchWithStoredState(leader, adminSecret, name);
-            if (view.isLatch()) {
-                out.println(
-                        view.isFree()
-                                ? view.summaryLine()
-                                : "%s is a closed latch, %d waiting"
-                                        .formatted(
-                                                PrintableText.quoted(name),
-                                                view.lock().waiterCount()));
-            } else {
-                showFree(out);
-            }
+    private void showUnheld(LeaderCalls leader, String adminSecret, PrintWriter out)
+            throws InterruptedException {
+        LockView view = LockView.fetchWithStoredState(leader, adminSecret, name);
+        if (view.isLatch()) {
+            out.println(
+                    view.isFree()
+                            ? view.summaryLine()
+                            : "%s is a closed latch, %d waiting"
+                                    .formatted(
+                                            PrintableText.quoted(name), view.lock().waiterCount()));
+        } else {
+            showFree(out);
         }
     }
 
