@@ -100,14 +100,35 @@ final class Destruction {
             closeClients();
         }
         closeClientsIfUnused();
-        if (lockedBeans.contains(name) && !roles.outliving().contains(name) && areClientsOpen()) {
-            // Spring would wait for these jobs only later, when they can no longer call the bean.
-            executors.values().forEach(AwaitedExecutor::awaitJobs);
-            runningCalls.close(name::equals, timeout);
+        if (!roles.outliving().contains(name) && areClientsOpen()) {
+            closeLockedBeansFor(name);
         }
+        runningCalls.admitOwnCalls(name);
         users.remove(name);
         if (!roles.outliving().contains(name)) {
             executors.remove(name);
+        }
+    }
+
+    /** Closes the locked beans that cannot work once this bean is destroyed. */
+    private void closeLockedBeansFor(String name) {
+        Set<String> closing = new HashSet<>();
+        roles.lingering()
+                .forEach(
+                        (bean, needed) -> {
+                            if (needed.contains(name)) {
+                                closing.add(bean);
+                            }
+                        });
+        if (roles.lingering().containsKey(name)) {
+            runningCalls.await(name::equals, timeout);
+        } else if (lockedBeans.contains(name)) {
+            closing.add(name);
+        }
+        if (!closing.isEmpty()) {
+            // Spring would wait for these jobs only later, when they can no longer call the bean.
+            executors.values().forEach(AwaitedExecutor::awaitJobs);
+            runningCalls.close(closing::contains, timeout);
         }
     }
 

@@ -57,6 +57,8 @@ final class RunningCalls implements DisposableBean {
     private final List<Predicate<String>> closed = new ArrayList<>();
     private Predicate<String> closing = bean -> false;
     private boolean hasTimedOut;
+    private @Nullable String destroyedBean;
+    private @Nullable Thread destroyingThread;
 
     /** Returns the advice that tells this class the name of a bean. It must precede the lock. */
     MethodInterceptor register(String bean) {
@@ -101,6 +103,9 @@ final class RunningCalls implements DisposableBean {
      */
     synchronized void requireOpen(MethodInvocation invocation) {
         String bean = beanOf(invocation);
+        if (bean.equals(destroyedBean) && Thread.currentThread().equals(destroyingThread)) {
+            return;
+        }
         // A running method may need a nested one to finish.
         if (closed.stream().anyMatch(beans -> beans.test(bean))
                 || (closing.test(bean) && Hold.running().isEmpty() && Hold.retained().isEmpty())) {
@@ -141,6 +146,12 @@ final class RunningCalls implements DisposableBean {
         closing = beans;
         timeout.spend(limit -> awaitEnd(call -> beans.test(call.bean), limit));
         closed.add(beans);
+    }
+
+    /** Lets this thread call a bean while it runs that bean's destroy methods, and no other. */
+    synchronized void admitOwnCalls(String bean) {
+        destroyedBean = bean;
+        destroyingThread = Thread.currentThread();
     }
 
     /** An interrupt ends the wait, and the interrupt flag stays set. */

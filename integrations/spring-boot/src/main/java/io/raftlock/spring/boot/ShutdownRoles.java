@@ -5,8 +5,10 @@ import io.raftlock.client.RaftLockClient;
 import org.springframework.util.ClassUtils;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
@@ -17,8 +19,15 @@ import java.util.stream.Stream;
  *
  * @param users the beans that may need a client while they are destroyed
  * @param outliving the clients, and the beans that must stay until those have closed
+ * @param lingering the locked beans that have nothing to destroy, and use an executor that may run
+ *     jobs while it is destroyed. Each stays open for those jobs, until one of the beans that it is
+ *     mapped to is destroyed
  */
-record ShutdownRoles(List<String> clients, Set<String> users, Set<String> outliving) {
+record ShutdownRoles(
+        List<String> clients,
+        Set<String> users,
+        Set<String> outliving,
+        Map<String, Set<String>> lingering) {
     /** Matches the interfaces of JDBC, JPA, Redis, JMS, AMQP, R2DBC and Kafka. */
     private static final Pattern RESOURCE =
             Pattern.compile("DataSource|EntityManagerFactory|.*ConnectionFactory|ProducerFactory");
@@ -47,11 +56,30 @@ record ShutdownRoles(List<String> clients, Set<String> users, Set<String> outliv
         Set<String> users = new HashSet<>(graph.withDependents(injected));
         users.addAll(graph.withDependents(lockedBeans));
         users.removeIf(name -> graph.destroyMethodsOf(name).isEmpty());
-        graph.namesOf(ShutdownRoles::isOtherExecutor).stream()
-                .filter(name -> !NOT_WAITING.containsAll(graph.destroyMethodsOf(name)))
-                .forEach(users::add);
+        List<String> draining =
+                graph.namesOf(ShutdownRoles::isOtherExecutor).stream()
+                        .filter(name -> !NOT_WAITING.containsAll(graph.destroyMethodsOf(name)))
+                        .toList();
+        users.addAll(draining);
         users.removeAll(outliving);
-        return new ShutdownRoles(clients, users, outliving);
+        return new ShutdownRoles(
+                clients, users, outliving, findLingering(graph, lockedBeans, draining));
+    }
+
+    private static Map<String, Set<String>> findLingering(
+            BeanGraph graph, Set<String> lockedBeans, List<String> draining) {
+        Map<String, Set<String>> lingering = new HashMap<>();
+        for (String name : graph.withDependents(draining)) {
+            if (lockedBeans.contains(name)
+                    && graph.singletons().containsKey(name)
+                    && graph.destroyMethodsOf(name).isEmpty()) {
+                Set<String> needed = graph.withDependencies(List.of(name));
+                needed.removeIf(
+                        bean -> draining.contains(bean) || graph.destroyMethodsOf(bean).isEmpty());
+                lingering.put(name, needed);
+            }
+        }
+        return lingering;
     }
 
     /** Its destroy method may wait for jobs, and there is no telling whether it has any. */

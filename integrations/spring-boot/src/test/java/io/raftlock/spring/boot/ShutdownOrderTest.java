@@ -200,6 +200,61 @@ class ShutdownOrderTest {
     }
 
     @Test
+    void aBeansDestroyMethodCanCallItsOwnLockedMethodButOtherThreadsCannot() {
+        CompletableFuture<Orders> orders = new CompletableFuture<>();
+        Runnable call = () -> orders.join().settle(() -> destroyed.add("call"));
+        Runnable onClose =
+                () -> {
+                    call.run();
+                    CompletableFuture.runAsync(call)
+                            .handle((done, failure) -> failure != null && destroyed.add("refused"))
+                            .join();
+                };
+        add("orders", ClosingOrders.class, () -> new ClosingOrders(onClose));
+        ConfigurableApplicationContext context = start();
+        orders.complete(context.getBean(Orders.class));
+
+        context.close();
+
+        assertThat(destroyed).containsExactly("call", "refused");
+    }
+
+    /** Runs its jobs when it is destroyed. */
+    static class DrainingExecutor implements Executor, AutoCloseable {
+        private final List<Runnable> jobs = new ArrayList<>();
+
+        @Override
+        public void execute(Runnable job) {
+            jobs.add(job);
+        }
+
+        @Override
+        public void close() {
+            jobs.forEach(job -> CompletableFuture.runAsync(job).join());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBeanWithNothingToDestroyServesItsExecutorUntilAnotherDependencyGoes(boolean isFileFirst) {
+        if (!isFileFirst) {
+            addDisposable("file", () -> {});
+        }
+        add("executor", DrainingExecutor.class, DrainingExecutor::new);
+        if (isFileFirst) {
+            addDisposable("file", () -> {});
+        }
+        add("orders", Orders.class, Orders::new, "file", "executor");
+        ConfigurableApplicationContext context = start();
+        Orders orders = context.getBean(Orders.class);
+        context.getBean(Executor.class).execute(() -> orders.settle(() -> destroyed.add("call")));
+
+        context.close();
+
+        assertThat(destroyed).isEqualTo(isFileFirst ? List.of("file") : List.of("call", "file"));
+    }
+
+    @Test
     void theClientAndWhatItUsesOutliveALockedBeanThatWasCreatedBeforeThem() {
         CompletableFuture<Orders> orders = new CompletableFuture<>();
         CompletableFuture<RaftLockClient> client = new CompletableFuture<>();
