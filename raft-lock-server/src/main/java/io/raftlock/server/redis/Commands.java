@@ -65,6 +65,7 @@ final class Commands {
     private boolean isInputClosed;
     private boolean isAuthenticated;
     private boolean hasUsedKeys;
+    private boolean changesPlainKeys;
     private @Nullable QueuedAcquire latestAcquire;
 
     Commands(Shared shared, long id, String host, Events events) {
@@ -96,6 +97,11 @@ final class Commands {
      */
     void recordUnparsedCommand() {
         multi.recordUnparsedCommand();
+    }
+
+    /** Whether the last change on this connection was not to a counted lock like Redisson's. */
+    boolean changesPlainKeys() {
+        return changesPlainKeys;
     }
 
     boolean hasQuit() {
@@ -233,14 +239,11 @@ final class Commands {
             return renewal.toTask(part -> send(part, arrivalNanos));
         }
         Plan plan = new Plan(names, script);
-        // Redisson drops its calls in flight when it switches. Old versions, which use EVAL,
-        // mishandle this refusal.
-        if (command.equals("EVALSHA")
-                && events.isAboutToSwitch()
-                && CountedCall.changesCount(plan.transaction())) {
-            throw Upstreams.stoppingRefusal();
-        }
-        Task task = transact(plan, arrivalNanos);
+        // Redisson drops its calls in flight when it switches, and then resends them.
+        Task task =
+                events.isAboutToSwitch() && CountedCall.changesCount(plan.transaction())
+                        ? Task.failed(Upstreams.stoppingRefusal())
+                        : transact(plan, arrivalNanos);
         return command.equals("EVAL")
                 ? task.withRefusalReply(refusal -> CountedCall.replyToEval(refusal, plan))
                 : task;
@@ -274,6 +277,9 @@ final class Commands {
             events.onUsedKeys();
         }
         KeyTransaction transaction = plan.transaction();
+        if (!transaction.steps().isEmpty()) {
+            changesPlainKeys = !transaction.usesCounts();
+        }
         CompletableFuture<KeyResult> result =
                 CountedCall.changesCount(transaction)
                         ? new CountedCall(shared.upstreams(), arrivalNanos, () -> isInputClosed)

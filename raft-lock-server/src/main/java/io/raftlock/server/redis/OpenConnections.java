@@ -32,7 +32,7 @@ final class OpenConnections {
     /**
      * How long after its last poll of the Sentinels a host keeps its connections without a leader.
      * Such a client finds a new leader by itself, and would use up its retries on closed
-     * connections.
+     * connections. Those that change plain keys belong to another client on that host.
      */
     private static final long POLLING_GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -168,7 +168,9 @@ final class OpenConnections {
                 }
             } else if (nowNanos - leaderSeenNanos > LEADERLESS_TIMEOUT_NANOS) {
                 upstreams.failWaits(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
-                closeOldConnections(nowNanos, each -> !pollsSentinels(each.host(), nowNanos));
+                closeOldConnections(
+                        nowNanos,
+                        each -> each.changesPlainKeys() || !pollsSentinels(each.host(), nowNanos));
             }
         } finally {
             scheduleTick();

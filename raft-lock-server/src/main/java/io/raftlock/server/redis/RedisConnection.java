@@ -182,6 +182,10 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         return commands.host();
     }
 
+    boolean changesPlainKeys() {
+        return commands.changesPlainKeys();
+    }
+
     /** Replies with an error after all earlier replies, and closes the connection. */
     void endWith(String error) {
         end(new Reply.Failure(error));

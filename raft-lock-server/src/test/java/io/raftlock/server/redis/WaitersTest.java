@@ -2,6 +2,7 @@ package io.raftlock.server.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
@@ -89,10 +90,14 @@ class WaitersTest {
     }
 
     @Test
-    void aHostThatPollsTheSentinelsKeepsItsConnectionsThroughAnOutage() throws IOException {
+    void aHostThatPollsTheSentinelsKeepsAllButItsConnectionsForPlainKeysThroughAnOutage()
+            throws IOException {
         int survivor = cluster.leader();
         try (RespClient sentinel = RespClient.to(cluster, survivor);
-                RespClient pooled = RespClient.to(cluster, survivor)) {
+                RespClient pooled = RespClient.to(cluster, survivor);
+                RespClient otherLibrary = RespClient.to(cluster, survivor)) {
+            assertThat(pooled.call("EVAL", COUNTED_LOCK, "1", "counted")).isEqualTo(1L);
+            assertThat(otherLibrary.run("SET plain v NX PX 600000")).isEqualTo("+OK");
             for (int poll = 0; poll < 2; poll++) {
                 sentinel.run("SENTINEL SENTINELS " + cluster.config(survivor).cluster());
             }
@@ -104,6 +109,7 @@ class WaitersTest {
             }
 
             assertThat(pooled.run("ECHO open")).isEqualTo("$open");
+            assertThatIOException().isThrownBy(() -> otherLibrary.run("ECHO closed"));
         }
     }
 
@@ -143,6 +149,11 @@ class WaitersTest {
                     .asString()
                     .startsWith("-TRYAGAIN");
             assertThat(client.run("DEL " + key)).isEqualTo(1L);
+            assertThatIOException()
+                    .isThrownBy(() -> client.call("EVAL", COUNTED_LOCK, "1", key + "/c"));
+            try (RespClient other = RespClient.to(cluster, cluster.leader())) {
+                assertThat(other.run("EXISTS " + key + "/c")).isEqualTo(0L);
+            }
             return true;
         } finally {
             stopped.join();
