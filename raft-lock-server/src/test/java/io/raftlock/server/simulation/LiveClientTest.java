@@ -30,6 +30,11 @@ class LiveClientTest {
     }
 
     @Test
+    void aClientBehindABalancerDoesNotStayRelayed() {
+        runSeedsOf(ReachScenario.BALANCER_PICKS_FOLLOWERS);
+    }
+
+    @Test
     void aRoundTripThatJumpsToThreeSecondsCostsNoLock() {
         runSeedsOf(ReachScenario.ROUND_TRIP_JUMPS);
     }

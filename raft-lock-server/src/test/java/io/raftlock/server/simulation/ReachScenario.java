@@ -17,6 +17,8 @@ enum ReachScenario {
     ONE_FAULT_PER_TTL,
     /** A client cannot reach the leader for several TTLs, but the other nodes can. */
     CUT_FROM_LEADER,
+    /** A balancer has led a client's connections to followers. */
+    BALANCER_PICKS_FOLLOWERS,
     /** The round trip jumps to 3 s, and back. */
     ROUND_TRIP_JUMPS,
     /** The leader answers late, whichever way a client takes. */
@@ -33,6 +35,7 @@ enum ReachScenario {
     private static final long ROUND_TRIP_MILLIS = 1_000;
     private static final long PERIOD_MILLIS = TTL_MILLIS / 4;
     private static final int FAULTS = 4;
+    private static final int MAX_RELAYED_TTLS = 600;
 
     /** Longer than a client waits for an answer, and too short for the relay wire to close. */
     private static final long RELAY_PAUSE_MILLIS = 1_400;
@@ -43,6 +46,7 @@ enum ReachScenario {
                 switch (this) {
                     case ONE_FAULT_PER_TTL -> ReachScenario::oneFaultPerTtl;
                     case CUT_FROM_LEADER -> ReachScenario::cutFromLeader;
+                    case BALANCER_PICKS_FOLLOWERS -> ReachScenario::balancerPicksFollowers;
                     case ROUND_TRIP_JUMPS -> ReachScenario::roundTripJumps;
                     case SLOW_LEADER -> ReachScenario::slowLeader;
                     case LATE_ATTACH -> run -> lateRequest(run, /* hasSession= */ true);
@@ -92,6 +96,16 @@ enum ReachScenario {
         run.cutFromClients(run.cluster.leader(), 3 * TTL_MILLIS);
         run.pass(3 * TTL_MILLIS);
         checkRecovery(run);
+    }
+
+    /** The client dials about once a minute, so it finds the leader unless it gives up. */
+    private static void balancerPicksFollowers(ReachRun run) {
+        LiveClient client = run.client(Topology.RANDOM_BALANCER, run.chance.between(0, 50));
+        run.start(TTL_MILLIS);
+        for (int ttls = 0; client.used().node != run.cluster.leader(); ttls++) {
+            require(ttls < MAX_RELAYED_TTLS, "%s stays relayed", client);
+            run.pass(TTL_MILLIS);
+        }
     }
 
     private static void roundTripJumps(ReachRun run) {

@@ -211,13 +211,23 @@ final class Dialer {
 
     private void dialInBackground(
             NodeConnection used, @Nullable Address leader, boolean lacksSpare) {
-        if (leader != null && pool.dials().noneMatch(dial -> dial.address.equals(leader))) {
-            pool.dial(leader, used);
+        if (leader != null) {
+            dialUnlessDialing(leader, used);
+            if (!lacksSpare && endpoints.isBalancer(used.address)) {
+                // It may be the only way to the leader.
+                dialUnlessDialing(used.address, used);
+            }
         }
         if (lacksSpare && pool.dials().allMatch(dial -> endpoints.hasProblem(dial.address))) {
             endpoints
                     .next(pool::includes, any -> true)
                     .forEach(address -> pool.dial(address, used));
+        }
+    }
+
+    private void dialUnlessDialing(Address address, NodeConnection used) {
+        if (pool.dials().noneMatch(dial -> dial.address.equals(address))) {
+            pool.dial(address, used);
         }
     }
 }

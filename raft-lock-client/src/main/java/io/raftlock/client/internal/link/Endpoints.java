@@ -112,6 +112,11 @@ public final class Endpoints {
         return configured().anyMatch(node -> node.address.equals(address) && !node.isMember);
     }
 
+    /** Whether the address is a front that has led to different nodes. */
+    boolean isBalancer(Address address) {
+        return isFront(address) && find(address).orElseThrow().leadsToSeveralNodes;
+    }
+
     /** Whether the leader may be reachable only through the address, as behind a load balancer. */
     boolean mayBeBehind(Address leader, Address address) {
         return isFront(address)
