@@ -184,6 +184,10 @@ final class SessionCalls {
     }
 
     void closeSession(ClientConnection connection, long callId, Request.CloseSession request) {
+        if (connection.isAttachedTo(request.session())) {
+            // The client's successor may arrive before a relay reports the end of this connection.
+            quotas.release(connection);
+        }
         log.propose(
                 new Command.CloseSession(request.session(), request.secret()),
                 verdict -> answers.answer(connection, callId, /* number= */ 0, verdict));

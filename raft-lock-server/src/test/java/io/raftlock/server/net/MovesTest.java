@@ -114,6 +114,17 @@ class MovesTest {
         assertThat(current.ask(opening)).isInstanceOf(Response.SessionOpened.class);
     }
 
+    /** The next client can be quicker than the end of a relayed connection. */
+    @Test
+    void aConnectionWhoseSessionIsClosedDoesNotCountEither() {
+        allowOneConnection();
+        Line first = nodes.relayed(1);
+        first.ask(new Request.CloseSession(open(first), opening.secret()));
+
+        assertThat(nodes.direct(1).ask(leader.opening()))
+                .isInstanceOf(Response.SessionOpened.class);
+    }
+
     @Test
     void aSpareStillGetsTheAnswerToItsLastKeepAlive() {
         List<KeepAliveReply> pending = new ArrayList<>();
