@@ -38,11 +38,11 @@ final class Commands {
         /** Called when the connection first sends a transaction to the leader. */
         void onUsedKeys();
 
-        /** Called when the client shows that it keeps asking the Sentinels for the master. */
+        /** Called when the client asks for the master, as one that polls the Sentinels does. */
         void onPolledSentinels();
 
-        /** Whether this node is stopping, and the client will soon switch to the new master. */
-        boolean isAboutToSwitch();
+        /** Whether this node is stopping, so that the client will soon switch to another. */
+        boolean isStopping();
 
         /** Called when the connection subscribes to a channel. */
         void onSubscribed();
@@ -241,7 +241,7 @@ final class Commands {
         Plan plan = new Plan(names, script);
         // Redisson drops its calls in flight when it switches, and then resends them.
         Task task =
-                events.isAboutToSwitch() && CountedCall.changesCount(plan.transaction())
+                events.isStopping() && CountedCall.changesCount(plan.transaction())
                         ? Task.failed(Upstreams.stoppingRefusal())
                         : transact(plan, arrivalNanos);
         return command.equals("EVAL")

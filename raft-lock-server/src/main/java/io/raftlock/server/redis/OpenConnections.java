@@ -130,9 +130,21 @@ final class OpenConnections {
         }
     }
 
-    boolean pollsSentinels(String host, long nowNanos) {
+    private boolean pollsSentinels(String host, long nowNanos) {
         Long polledNanos = polledAtNanos.get(host);
         return polledNanos != null && nowNanos - polledNanos < POLLING_GRACE_NANOS;
+    }
+
+    /**
+     * Disconnects the clients whose counted locks a stopping node refuses, and that would not leave
+     * by themselves because they poll no Sentinel.
+     */
+    void closeThoseThatStay() {
+        long nowNanos = platform.nanoTime();
+        lockClients.stream()
+                .filter(each -> !each.changesPlainKeys() && !pollsSentinels(each.host(), nowNanos))
+                .toList()
+                .forEach(RedisConnection::endAfterReplies);
     }
 
     boolean hasLockClients() {

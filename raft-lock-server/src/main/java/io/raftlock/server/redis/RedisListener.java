@@ -51,6 +51,7 @@ public final class RedisListener implements AutoCloseable {
     private final OpenConnections openConnections;
     private long lastConnectionId;
     private volatile boolean isStopping;
+    private volatile @Nullable Channel listening;
 
     /**
      * Creates the listener.
@@ -119,7 +120,7 @@ public final class RedisListener implements AutoCloseable {
                         .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childHandler(new Initializer(this::accept));
-        Sockets.bind(bootstrap, address);
+        listening = Sockets.bind(bootstrap, address);
     }
 
     private void accept(Channel channel) {
@@ -181,8 +182,8 @@ public final class RedisListener implements AutoCloseable {
             }
 
             @Override
-            public boolean isAboutToSwitch() {
-                return isStopping && openConnections.pollsSentinels(host, connector.nanoTime());
+            public boolean isStopping() {
+                return isStopping;
             }
 
             @Override
@@ -202,9 +203,17 @@ public final class RedisListener implements AutoCloseable {
         };
     }
 
-    /** Asks the clients that poll the Sentinels to retry their locks. Any thread may call this. */
+    /**
+     * Refuses counted locks and new connections from now on. Redisson 3.34 would otherwise
+     * reconnect here while it switches, which can block its waiters. Any thread may call this.
+     */
     public void announceStop() {
         isStopping = true;
+        Channel channel = listening;
+        if (channel != null) {
+            Sockets.close(channel);
+            Runnable unused = Sockets.schedule(channel, openConnections::closeThoseThatStay, 0);
+        }
     }
 
     /** Whether a connection that has worked with keys is open. Any thread may call this. */

@@ -38,12 +38,10 @@ final class Sentinel {
     /** The master address last known to this connection. */
     private @Nullable HostPort lastReportedMaster;
 
-    private boolean hasListedSentinels;
-
     /**
      * Creates the handler.
      *
-     * @param onPoll called when the client lists the Sentinels again, as only one that polls does
+     * @param onPoll called when the client asks for the master's address
      */
     Sentinel(Service service, Runnable onPoll) {
         this.onPoll = onPoll;
@@ -65,14 +63,11 @@ final class Sentinel {
             }
             case "GET-MASTER-ADDR-BY-NAME" -> {
                 requireName(words);
+                onPoll.run();
                 yield withMaster(master -> new Reply.Array(bulks(master.host(), port(master))));
             }
             case "SENTINELS" -> {
                 requireName(words);
-                if (hasListedSentinels) {
-                    onPoll.run();
-                }
-                hasListedSentinels = true;
                 yield Task.exclusive(
                         () -> service.others().await().thenApply(Sentinel::describeAll));
             }

@@ -98,9 +98,7 @@ class WaitersTest {
                 RespClient otherLibrary = RespClient.to(cluster, survivor)) {
             assertThat(pooled.call("EVAL", COUNTED_LOCK, "1", "counted")).isEqualTo(1L);
             assertThat(otherLibrary.run("SET plain v NX PX 600000")).isEqualTo("+OK");
-            for (int poll = 0; poll < 2; poll++) {
-                sentinel.run("SENTINEL SENTINELS " + cluster.config(survivor).cluster());
-            }
+            sentinel.run("SENTINEL GET-MASTER-ADDR-BY-NAME " + cluster.config(survivor).cluster());
             List.of(cluster.follower(1), cluster.follower(2)).forEach(cluster::abort);
 
             // Each takes 4 s, and other connections are closed after 3 s.
@@ -111,6 +109,23 @@ class WaitersTest {
             assertThat(pooled.run("ECHO open")).isEqualTo("$open");
             assertThatIOException().isThrownBy(() -> otherLibrary.run("ECHO closed"));
         }
+    }
+
+    @Test
+    void aLeaderThatStopsDoesNotKeepARedissonClientThatPollsNoSentinel() throws IOException {
+        int leader = cluster.leader();
+        CompletableFuture<Void> stopped;
+        try (RespClient redisson = RespClient.to(cluster, leader);
+                RespClient plain = RespClient.to(cluster, leader)) {
+            assertThat(redisson.call("EVAL", COUNTED_LOCK, "1", "counted")).isEqualTo(1L);
+            assertThat(plain.run("SET plain v NX PX 600000")).isEqualTo("+OK");
+
+            stopped = CompletableFuture.runAsync(() -> cluster.stop(leader));
+
+            assertThatExceptionOfType(EOFException.class).isThrownBy(redisson::read);
+            assertThat(plain.run("ECHO open")).isEqualTo("$open");
+        }
+        stopped.join();
     }
 
     @Test
@@ -130,9 +145,6 @@ class WaitersTest {
         try (RespClient client = RespClient.to(cluster, leader)) {
             assertThat(client.run("SET " + key + " v NX PX 600000")).isEqualTo("+OK");
             Object before = client.run(master);
-            for (int poll = 0; poll < 2; poll++) {
-                client.run("SENTINEL SENTINELS " + cluster.config(leader).cluster());
-            }
             String sha = client.call("SCRIPT", "LOAD", COUNTED_LOCK).toString().substring(1);
             assertThat(client.call("EVALSHA", sha, "1", key + "/a")).isEqualTo(1L);
 
@@ -148,6 +160,7 @@ class WaitersTest {
             assertThat(client.call("EVALSHA", sha, "1", key + "/b"))
                     .asString()
                     .startsWith("-TRYAGAIN");
+            assertThatIOException().isThrownBy(() -> RespClient.to(cluster, leader).close());
             assertThat(client.run("DEL " + key)).isEqualTo(1L);
             assertThatIOException()
                     .isThrownBy(() -> client.call("EVAL", COUNTED_LOCK, "1", key + "/c"));
