@@ -93,7 +93,7 @@ public final class ClusterFaults implements Injector {
             case RESET_STORM -> network.connections().storm(targets);
             case RESET_BURST -> network.connections().burst(targets);
             case CLOSE -> network.connections().close(targets);
-            case REFUSE -> network.connections().refuse(targets, step.pick());
+            case REFUSE -> network.connections().refuse(targets, step.pick(), facts::knowsLeader);
             case SWIZZLE -> network.swizzle(step);
             case NAME_FAILURE -> network.failNames(targets, amount);
             case WALL_JUMP -> ClockFaults.wallJump(hit, amount);

@@ -4,10 +4,14 @@ import io.raftlock.chaos.history.Disruptions;
 import io.raftlock.chaos.net.Link;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /** Faults that end connections while all hosts run. Owned by the driver's thread. */
 final class ConnectionFaults {
@@ -55,15 +59,16 @@ final class ConnectionFaults {
 
     /**
      * Makes the leader look dead to the largest minority of the nodes: their connections with it
-     * are reset, and it refuses new ones. With an odd pick they refuse the leader too.
+     * are reset, and it refuses new ones. With an odd pick they refuse the leader too. Nodes that
+     * know no leader belong to that minority first, since they would otherwise complete a majority.
      */
-    ActiveFault refuse(Targets targets, int pick) {
+    ActiveFault refuse(Targets targets, int pick, Predicate<String> knowsLeader) {
         String leader = targets.nodes().get(0);
-        List<String> followers = without(leader, nodes);
-        Set<String> minority = new HashSet<>();
-        for (int i = 0; i < followers.size() / 2; i++) {
-            minority.add(followers.get((pick / 2 + i) % followers.size()));
-        }
+        List<String> followers = new ArrayList<>(without(leader, nodes));
+        Collections.rotate(followers, -(pick / 2));
+        List<String> joining = followers.stream().filter(knowsLeader.negate()).toList();
+        followers.sort(Comparator.comparing(node -> !joining.contains(node)));
+        Set<String> minority = Set.copyOf(followers.subList(0, followers.size() / 2));
         Set<Link> links = new HashSet<>(Link.between(minority, Set.of(leader)));
         links.removeIf(link -> pick % 2 == 0 && link.from().equals(leader));
         Object fault = new Object();

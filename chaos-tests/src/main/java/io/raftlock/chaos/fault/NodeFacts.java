@@ -8,6 +8,9 @@ public interface NodeFacts {
     /** Whether a node has reported a term since a certain time. */
     boolean hasParticipated(String node, long sinceNanos);
 
+    /** Whether a node has just reported that it knows a leader. */
+    boolean knowsLeader(String node);
+
     /** Returns the index of the last snapshot that a node loaded, or 0. */
     long loadedSnapshot(String node);
 }

@@ -8,6 +8,7 @@ import io.raftlock.harness.host.Unchecked;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -15,6 +16,7 @@ import java.util.regex.Pattern;
 /** Reads facts about nodes from their status and their logs. Owned by the driver's thread. */
 final class NodeLogs implements NodeFacts {
     private static final Pattern LOADED = Pattern.compile("Snapshot loaded at entry (\\d+)");
+    private static final Duration FRESH = Duration.ofSeconds(1);
 
     private final StatusWatcher watcher;
     private final Map<String, ChaosNode> nodes;
@@ -34,6 +36,12 @@ final class NodeLogs implements NodeFacts {
         return watcher.latest(node)
                 .filter(seen -> seen.atNanos() - sinceNanos > 0 && seen.term() > 0)
                 .isPresent();
+    }
+
+    @Override
+    public boolean knowsLeader(String node) {
+        return watcher.silentFor(node).compareTo(FRESH) < 0
+                && watcher.latest(node).filter(seen -> !seen.leader().isEmpty()).isPresent();
     }
 
     private Path logFile(String node) {

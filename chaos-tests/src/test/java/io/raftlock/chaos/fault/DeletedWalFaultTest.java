@@ -22,13 +22,13 @@ class DeletedWalFaultTest {
 
     private final List<String> done = new ArrayList<>();
     private final Node node = new Node();
+    private final FakeFacts facts = new FakeFacts();
     private Path wal;
     private DataFolder data;
     private ActiveFault fault;
 
-    private final class Node implements Victim, NodeFacts {
+    private final class Node implements Victim {
         private boolean isRunning = true;
-        private boolean participates = true;
 
         @Override
         public String name() {
@@ -48,7 +48,7 @@ class DeletedWalFaultTest {
         @Override
         public void kill() {
             isRunning = false;
-            participates = false;
+            facts.participates = false;
             record("kill");
         }
 
@@ -71,21 +71,6 @@ class DeletedWalFaultTest {
         public int awaitEnd(Duration bound) {
             throw new UnsupportedOperationException();
         }
-
-        @Override
-        public long appliedIndex(String name) {
-            return 0;
-        }
-
-        @Override
-        public boolean hasParticipated(String name, long sinceNanos) {
-            return participates;
-        }
-
-        @Override
-        public long loadedSnapshot(String name) {
-            return 0;
-        }
     }
 
     @BeforeEach
@@ -102,7 +87,7 @@ class DeletedWalFaultTest {
                         Optional.of(data),
                         Optional.empty());
         ProcessFaults processes = new ProcessFaults(new ProcessControl(null, null));
-        fault = new DeletedWalFault(List.of(host), processes, node, Duration.ofSeconds(2), 0);
+        fault = new DeletedWalFault(List.of(host), processes, facts, Duration.ofSeconds(2), 0);
     }
 
     private void at(int seconds) {
@@ -134,7 +119,7 @@ class DeletedWalFaultTest {
         at(1);
         at(3);
         Files.writeString(wal, "newer");
-        node.participates = true;
+        facts.participates = true;
         at(4);
 
         assertThat(fault.end()).endsWith("of which [] stayed out");
@@ -144,7 +129,7 @@ class DeletedWalFaultTest {
 
     @Test
     void aNodeThatIsStillStartingIsKilledBeforeItsFilesAreDeleted() {
-        node.participates = false;
+        facts.participates = false;
         at(1);
 
         assertThat(done).containsExactly("kill with");

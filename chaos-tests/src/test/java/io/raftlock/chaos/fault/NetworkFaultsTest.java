@@ -24,6 +24,7 @@ class NetworkFaultsTest {
 
     private final FakeNetwork network = new FakeNetwork();
     private final LinkPlan plan = new LinkPlan(network);
+    private final FakeFacts facts = new FakeFacts();
 
     @Test
     void anIsolatedLeaderIsCutOffFromNodesAndNotFromClients() {
@@ -152,6 +153,15 @@ class NetworkFaultsTest {
     }
 
     @Test
+    void aNodeThatHasYetToFindTheLeaderBelongsToTheRefusedMinority() {
+        facts.leaderless.add("n5");
+
+        begin(FIVE, Step.of(0, FaultKind.REFUSE, Role.LEADER, 1));
+
+        assertThat(network.refused).containsOnly(link("n5", "n2"), link("n1", "n2"));
+    }
+
+    @Test
     void aSwizzleCutsOneAfterTheOtherAndMendsAll() {
         ActiveFault swizzle = begin(THREE, Step.of(0, FaultKind.SWIZZLE, Role.ALL_NODES, 1_000));
         int most = 0;
@@ -194,7 +204,7 @@ class NetworkFaultsTest {
         Map<String, FaultTools> hosts = new HashMap<>();
         targets.all().forEach(host -> hosts.put(host, noProcess));
         NetworkFaults faults = new NetworkFaults(plan, nodes, CLIENTS);
-        return new ClusterFaults(faults, new ProcessFaults(null), null, null, hosts)
+        return new ClusterFaults(faults, new ProcessFaults(null), null, facts, hosts)
                 .begin(step, targets);
     }
 

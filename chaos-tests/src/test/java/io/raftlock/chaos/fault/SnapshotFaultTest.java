@@ -23,6 +23,11 @@ class SnapshotFaultTest {
                 }
 
                 @Override
+                public boolean knowsLeader(String node) {
+                    return true;
+                }
+
+                @Override
                 public long loadedSnapshot(String node) {
                     return loaded;
                 }
