@@ -7,10 +7,12 @@ import java.util.Set;
 final class FakeFacts implements NodeFacts {
     final Set<String> leaderless = new HashSet<>();
     boolean participates = true;
+    long applied;
+    long loaded;
 
     @Override
     public long appliedIndex(String node) {
-        return 0;
+        return applied;
     }
 
     @Override
@@ -25,6 +27,6 @@ final class FakeFacts implements NodeFacts {
 
     @Override
     public long loadedSnapshot(String node) {
-        return 0;
+        return loaded;
     }
 }

@@ -2,39 +2,23 @@ package io.raftlock.chaos.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SnapshotFaultTest {
     private static final int HOLD_MILLIS = 18_000;
 
-    private long loaded = 90;
+    private final FakeFacts facts = new FakeFacts();
+    private SnapshotFault fault;
     private long nowMillis = 1;
 
-    private final NodeFacts facts =
-            new NodeFacts() {
-                @Override
-                public long appliedIndex(String node) {
-                    return 100;
-                }
-
-                @Override
-                public boolean hasParticipated(String node, long sinceNanos) {
-                    return false;
-                }
-
-                @Override
-                public boolean knowsLeader(String node) {
-                    return true;
-                }
-
-                @Override
-                public long loadedSnapshot(String node) {
-                    return loaded;
-                }
-            };
-
-    private final SnapshotFault fault =
-            new SnapshotFault("n2", facts, HOLD_MILLIS, () -> () -> "killed");
+    @BeforeEach
+    void begin() {
+        facts.applied = 100;
+        facts.loaded = 90;
+        facts.participates = false;
+        fault = new SnapshotFault("n2", facts, HOLD_MILLIS, () -> () -> "killed");
+    }
 
     private void run(long untilMillis) {
         for (; nowMillis <= untilMillis; nowMillis += 10) {
@@ -44,7 +28,7 @@ class SnapshotFaultTest {
 
     @Test
     void itEndsOnTimeIfTheSnapshotWasInstalled() {
-        loaded = 500;
+        facts.loaded = 500;
         run(HOLD_MILLIS);
         assertThat(fault.isDone()).isTrue();
     }
@@ -53,7 +37,7 @@ class SnapshotFaultTest {
     void itWaitsForANodeThatStartsSlowly() {
         run(HOLD_MILLIS + 3_000);
         assertThat(fault.isDone()).isFalse();
-        loaded = 500;
+        facts.loaded = 500;
         run(HOLD_MILLIS + 4_000);
         assertThat(fault.isDone()).isTrue();
         assertThat(fault.end())
