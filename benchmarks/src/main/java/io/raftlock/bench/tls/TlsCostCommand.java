@@ -1,6 +1,5 @@
 package io.raftlock.bench.tls;
 
-import io.raftlock.bench.load.LoadFailure;
 import io.raftlock.bench.load.MarkdownTable;
 import io.raftlock.bench.load.Median;
 import io.raftlock.bench.server.Recipes;
@@ -8,7 +7,6 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TlsOptions;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.cluster.TlsCluster;
-import io.raftlock.harness.host.ProgramFailedException;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -101,7 +99,7 @@ public final class TlsCostCommand implements Callable<Integer> {
             secured.command("users", "add", "client", "--certificate");
             measure(open, secured);
             return 0;
-        } catch (LoadFailure | ProgramFailedException failure) {
+        } catch (IllegalStateException failure) {
             System.err.println("tls-cost: " + failure.getMessage());
             return FAILED;
         }

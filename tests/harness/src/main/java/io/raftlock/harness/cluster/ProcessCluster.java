@@ -104,11 +104,23 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Starts all nodes that do not run and waits until one leads and the rest follow it. */
     public void start() {
+        start(
+                () ->
+                        Await.until(
+                                "all nodes know the leader",
+                                BOUND,
+                                () -> ClusterStatus.of(List.of(endpoints())).hasOneLeader()));
+    }
+
+    /** Starts all nodes that do not run. If the wait fails, the exception has their logs. */
+    void start(Runnable awaitReady) {
         nodes.stream().filter(node -> !node.isRunning()).forEach(NodeProcess::start);
-        Await.until(
-                "all nodes know the leader",
-                BOUND,
-                () -> ClusterStatus.of(List.of(endpoints())).hasOneLeader());
+        try {
+            awaitReady.run();
+        } catch (IllegalStateException notReady) {
+            throw new IllegalStateException(
+                    "%s%n%s".formatted(notReady.getMessage(), logTails()), notReady);
+        }
     }
 
     public List<NodeProcess> nodes() {

@@ -53,8 +53,7 @@ public final class TlsCluster implements AutoCloseable {
      */
     public void start() {
         run(Stream.of("certs", "--out", files.toString(), "node=" + host, "--client", "client"));
-        nodes().forEach(NodeProcess::start);
-        command("status", "--wait", "150s");
+        cluster.start(() -> command("status", "--wait", "150s"));
     }
 
     /** Replaces the nodes' certificate and key. */

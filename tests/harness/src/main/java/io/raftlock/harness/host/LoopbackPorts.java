@@ -7,7 +7,6 @@ import java.net.ServerSocket;
 import java.net.SocketException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
@@ -16,12 +15,15 @@ import java.util.stream.IntStream;
  *
  * <p>The ports of a node that is not running look free. To keep tests in other processes from
  * taking them, a process reserves ports in blocks, by binding the first port of a block for UDP
- * until it exits. Any thread may call: the reservations are guarded by the class's monitor.
+ * until it exits. The nodes of {@code raft-lock-test} ignore these reservations and take random
+ * ports from 15,000 up, so the lowest free block is reserved first.
+ *
+ * <p>Any thread may call: the reservations are guarded by the class's monitor.
  */
 public final class LoopbackPorts {
-    private static final int FIRST = 15_000;
+    private static final int FIRST = 11_000;
+    private static final int END = 32_000;
     private static final int BLOCK_SIZE = 100;
-    private static final int BLOCKS = 170;
 
     /** Keeps the sockets from being collected, which would close them. */
     private static final Deque<DatagramSocket> RESERVED = new ArrayDeque<>();
@@ -45,12 +47,10 @@ public final class LoopbackPorts {
     }
 
     private static DatagramSocket reserveBlock() {
-        int start = ThreadLocalRandom.current().nextInt(BLOCKS);
         SocketException lastFailure = null;
-        for (int block = start; block < start + BLOCKS; block++) {
+        for (int port = FIRST; port < END; port += BLOCK_SIZE) {
             try {
-                return new DatagramSocket(
-                        FIRST + (block % BLOCKS) * BLOCK_SIZE, InetAddress.getLoopbackAddress());
+                return new DatagramSocket(port, InetAddress.getLoopbackAddress());
             } catch (SocketException reserved) {
                 lastFailure = reserved;
             }

@@ -12,6 +12,13 @@ class LoopbackPortsTest {
     /** Enough for random ports to collide. */
     private static final int COUNT = 1_000;
 
+    private static final int FIRST_GIVEN = new LoopbackPorts().next();
+
+    @Test
+    void portsStartBelowThoseThatTestNodesTakeAtRandom() {
+        assertThat(FIRST_GIVEN).isLessThan(15_000);
+    }
+
     @Test
     void noPortIsGivenTwice() {
         assertThat(take()).doesNotHaveDuplicates();
