@@ -83,11 +83,13 @@ final class ConnectionPool {
 
     /** Opens a connection if there is room for it, or room can be made. */
     boolean dial(Address address, @Nullable NodeConnection used) {
-        if (!hasRoom(used)) {
-            return false;
-        }
         if (isFull()) {
-            close(leastUseful(used).orElseThrow());
+            // The choice depends on the clock, so a second look might find none.
+            Optional<NodeConnection> dispensable = leastUseful(used);
+            if (dispensable.isEmpty()) {
+                return false;
+            }
+            close(dispensable.get());
         }
         connections.add(new NodeConnection(context, address));
         return true;
