@@ -311,7 +311,10 @@ class RedissonTest {
         assertThat(unwatched.tryLock(0, 35, TimeUnit.SECONDS)).isTrue();
         RLock awaited = redisson.getLock("awaited");
         assertThat(awaited.tryLock(0, 1, TimeUnit.HOURS)).isTrue();
-        RFuture<Void> waiter = connect(sentinels()).getLock("awaited").lockAsync();
+        RLock wanted = connect(sentinels()).getLock("awaited");
+        RFuture<Void> waiter = wanted.lockAsync();
+        // Lets the waiter fall asleep, because a call in flight can throw when its node dies.
+        assertThat(wanted.tryLock(2, TimeUnit.SECONDS)).isFalse();
 
         for (int kills = 0; kills < 3; kills++) {
             cluster.awaitLeader(BOUND).kill();
@@ -321,7 +324,7 @@ class RedissonTest {
         Await.until("a lock without the watchdog has expired", BOUND, () -> !unwatched.isLocked());
 
         assertThat(locks).allMatch(RLock::isHeldByCurrentThread);
-        assertThat(waiter.isDone()).isFalse();
+        assertThat(waiter.toCompletableFuture()).isNotDone();
         awaited.unlock();
         waiter.get(BOUND.toSeconds(), TimeUnit.SECONDS);
     }

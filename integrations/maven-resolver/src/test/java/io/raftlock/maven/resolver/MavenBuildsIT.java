@@ -149,20 +149,24 @@ class MavenBuildsIT {
             throws IOException {
         Path project = Files.createDirectories(FOLDER.resolve("project-" + version));
         Files.writeString(project.resolve("pom.xml"), POM.formatted(version));
-        return new ServerProcess(
-                "the build by " + maven,
-                List.of(
-                        home(maven).resolve("bin/mvn").toString(),
-                        "--batch-mode",
-                        "--settings=" + FOLDER.resolve("settings.xml"),
-                        "-Dmaven.repo.local=" + REPOSITORY,
-                        "-Dmaven.ext.class.path=" + extension(),
-                        "-D" + endpointsProperty + "=" + cluster.endpoints(),
-                        "-Draft-lock.tls.authority=" + cluster.authority(),
-                        "-Draft-lock.credentials.user=" + LeastRightsCluster.USER,
-                        "-Draft-lock.credentials.secret-file=" + cluster.secretFile(),
-                        "install"),
-                project.resolve("build.log"));
+        ServerProcess build =
+                new ServerProcess(
+                        "the build by " + maven,
+                        List.of(
+                                home(maven).resolve("bin/mvn").toString(),
+                                "--batch-mode",
+                                "--settings=" + FOLDER.resolve("settings.xml"),
+                                "-Dmaven.repo.local=" + REPOSITORY,
+                                "-Dmaven.ext.class.path=" + extension(),
+                                "-D" + endpointsProperty + "=" + cluster.endpoints(),
+                                "-Draft-lock.tls.authority=" + cluster.authority(),
+                                "-Draft-lock.credentials.user=" + LeastRightsCluster.USER,
+                                "-Draft-lock.credentials.secret-file=" + cluster.secretFile(),
+                                "install"),
+                        project.resolve("build.log"));
+        // On a busy machine, the first TLS connection competes with the JIT compiler for its 5 s.
+        build.environment().put("MAVEN_OPTS", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+        return build;
     }
 
     private static Path home(String maven) throws IOException {
