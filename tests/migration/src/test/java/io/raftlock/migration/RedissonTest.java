@@ -313,10 +313,10 @@ class RedissonTest {
         assertThat(awaited.tryLock(0, 1, TimeUnit.HOURS)).isTrue();
         RLock wanted = connect(sentinels()).getLock("awaited");
         RFuture<Void> waiter = wanted.lockAsync();
-        // Lets the waiter fall asleep, because a call in flight can throw when its node dies.
-        assertThat(wanted.tryLock(2, TimeUnit.SECONDS)).isFalse();
 
         for (int kills = 0; kills < 3; kills++) {
+            // A waiter tries once after it subscribes, and that call can throw if its node dies.
+            assertThat(wanted.tryLock(6, TimeUnit.SECONDS)).isFalse();
             cluster.awaitLeader(BOUND).kill();
             cluster.start();
             cluster.awaitAgreement();
