@@ -60,7 +60,7 @@ public final class ChaosCommand implements Callable<Integer> {
             description = "Schedule file of an earlier run, or the name of a stored schedule.")
     private @Nullable String schedule;
 
-    @Option(names = "--smoke", description = "Four short stored schedules and one planted bug.")
+    @Option(names = "--smoke", description = "Six short stored schedules and one planted bug.")
     private boolean smoke;
 
     @Option(names = "--controls", description = "Runs with planted bugs, each of which must fail.")
