@@ -87,7 +87,7 @@ final class GroupLeadership {
         this.proposer = proposer;
         this.node = node;
         this.callbacks = callbacks;
-        this.leadershipTransfer = new LeadershipTransfer(this::isLedByAnother);
+        this.leadershipTransfer = new LeadershipTransfer(this::otherLeader);
         this.memberIdAt = memberIdAt;
         metrics = new GroupMetrics(() -> peerReachability(view.get()));
     }
@@ -167,9 +167,9 @@ final class GroupLeadership {
         return role.equals(LEADER) && !isLeader ? CANDIDATE : role;
     }
 
-    private boolean isLedByAnother() {
+    private Optional<String> otherLeader() {
         String leader = hint.current().leaderId();
-        return !leader.isEmpty() && !leader.equals(nodeId);
+        return leader.isEmpty() || leader.equals(nodeId) ? Optional.empty() : Optional.of(leader);
     }
 
     /** Asks a majority whether this node still leads. */
@@ -321,8 +321,11 @@ final class GroupLeadership {
         }
         boolean isTransferred =
                 leadershipTransfer.transferTo(
-                        successor, engine, Polling.deadlineIn(LeadershipTransfer.TIMEOUT));
-        return isTransferred && hint.current().leaderId().equals(memberId)
+                        memberId,
+                        successor,
+                        engine,
+                        Polling.deadlineIn(LeadershipTransfer.TIMEOUT));
+        return isTransferred
                 ? Optional.empty()
                 : Optional.of(
                         memberId + " did not take over in time: check its status, and try again");

@@ -12,7 +12,10 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Transfers leadership to another member, and waits until it has taken over. */
 final class LeadershipTransfer {
@@ -32,15 +35,15 @@ final class LeadershipTransfer {
 
     private static final Duration WARM_UP_TIME = Duration.ofMillis(200);
 
-    private final BooleanSupplier isLedByAnother;
+    private final Supplier<Optional<String>> otherLeader;
 
     /**
      * Creates the transfer logic for a node.
      *
-     * @param isLedByAnother returns whether this node knows another member as the leader
+     * @param otherLeader returns the id of the leader, if this node knows one other than itself
      */
-    LeadershipTransfer(BooleanSupplier isLedByAnother) {
-        this.isLedByAnother = isLedByAnother;
+    LeadershipTransfer(Supplier<Optional<String>> otherLeader) {
+        this.otherLeader = otherLeader;
     }
 
     /**
@@ -56,7 +59,7 @@ final class LeadershipTransfer {
                         candidate ->
                                 !deadlinePassed.getAsBoolean()
                                         && aliveVoters(node).contains(candidate)
-                                        && transferTo(candidate, node, deadlinePassed));
+                                        && attempt(candidate, node, deadlinePassed).isPresent());
     }
 
     /**
@@ -96,24 +99,45 @@ final class LeadershipTransfer {
         }
     }
 
+    /** Transfers leadership to one member, and returns whether that member took over in time. */
+    boolean transferTo(String memberId, PeerId member, Node node, BooleanSupplier deadlinePassed) {
+        return attempt(member, node, deadlinePassed).filter(memberId::equals).isPresent();
+    }
+
     /**
      * Asks the engine to transfer leadership to the candidate, and waits for the result. Returns
-     * true if any other member has become the leader, even if that member is not the candidate.
+     * the id of the member that has taken over, which need not be the candidate.
      */
-    boolean transferTo(PeerId candidate, Node node, BooleanSupplier deadlinePassed) {
+    private Optional<String> attempt(PeerId candidate, Node node, BooleanSupplier deadlinePassed) {
         Status status = node.transferLeadershipTo(candidate);
         // If another transfer is under way, its result is as good.
         if (!status.isOk() && node.getNodeState() != State.STATE_TRANSFERRING) {
             LOG.warn("Leadership cannot be transferred: {}", status.getErrorMsg());
-            return isLedByAnother.getAsBoolean();
+            return otherLeader.get();
         }
         boolean hasFinished =
                 Polling.until(
                         () -> node.getNodeState() != State.STATE_TRANSFERRING, deadlinePassed);
         // If the candidate does not answer, this node resumes leading. If no other member answers
         // either, this node becomes a follower without a leader.
-        return hasFinished
-                && !node.isLeader(false)
-                && Polling.until(isLedByAnother, Polling.deadlineIn(SUCCESSOR_TIMEOUT));
+        return hasFinished && !node.isLeader(false) ? awaitSuccessor() : Optional.empty();
+    }
+
+    /**
+     * Returns the first leader that this node hears of. Asking again could find none: a late
+     * response to one of its own requests makes the engine step down once more, and forget the
+     * leader until the next heartbeat.
+     */
+    private Optional<String> awaitSuccessor() {
+        AtomicReference<String> successor = new AtomicReference<>("");
+        boolean isKnown =
+                Polling.until(
+                        () -> {
+                            Optional<String> leader = otherLeader.get();
+                            leader.ifPresent(successor::set);
+                            return leader.isPresent();
+                        },
+                        Polling.deadlineIn(SUCCESSOR_TIMEOUT));
+        return isKnown ? Optional.ofNullable(successor.get()) : Optional.empty();
     }
 }
