@@ -100,7 +100,7 @@
     <redisson.version>3.52.0</redisson.version>
     <repository.url/>
     <!-- The version of raft-lock. -->
-    <revision>0.5.0</revision>
+    <revision>0.6.0</revision>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <selenium.version>4.35.0</selenium.version>
     <shedlock.version>7.10.1</shedlock.version>
