@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 
+import io.raftlock.client.internal.base.BootClock;
 import io.raftlock.client.internal.session.SessionKeeper;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -27,7 +28,10 @@ import java.util.Date;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** The time of day has no say in what the client does: it jumps. */
+/**
+ * The time of day has no say in what the client does: it jumps. {@link BootClock} reads it only to
+ * learn when to look for a suspend, as its own test shows.
+ */
 class WallClockTest {
     private static final Set<String> CLASSES =
             Set.of(
@@ -38,7 +42,11 @@ class WallClockTest {
                     "java.sql.Timestamp");
 
     private static final ArchRule NOBODY_READS_IT =
-            noClasses().should().accessTargetWhere(readsTheTimeOfDay());
+            noClasses()
+                    .that()
+                    .doNotBelongToAnyOf(BootClock.class)
+                    .should()
+                    .accessTargetWhere(readsTheTimeOfDay());
 
     @BeforeAll
     static void namesOfTheClassesUsedAreEnough() {

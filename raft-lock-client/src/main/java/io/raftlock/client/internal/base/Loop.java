@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public interface Loop {
 
-    /** Returns the time of the monotonic clock. Thread-safe. */
+    /** Returns the time of the monotonic clock, which includes suspends. Thread-safe. */
     long nanoTime();
 
     /**
@@ -79,6 +79,12 @@ public interface Loop {
      * @param onDeath runs before any task can reach the new thread
      */
     default void replaceDeadThread(Runnable onDeath) {}
+
+    /**
+     * Shortens the timers by the time for which the machine was suspended since the last call.
+     * Called from a {@link LossWatcher.Watch}.
+     */
+    default void catchUpTimers() {}
 
     /** A scheduled task. */
     interface Timer {

@@ -159,6 +159,7 @@ public final class SupervisedLoop implements Loop {
 
     private long checkHealth() {
         loop.replaceDeadThread(onThreadDeath);
+        loop.catchUpTimers();
         if (currentGeneration.hasFailed() && !isShutDown) {
             loop.execute(restartTask);
         }

@@ -2,10 +2,14 @@ package io.raftlock.client.internal.link;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.raftlock.client.internal.base.BootClock;
 import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.base.LossWatcher;
 
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,6 +22,13 @@ public final class NettyLoop implements Loop {
 
     private final IoThreads threads;
     private final IoThread ioThread;
+    private final BootClock clock;
+
+    /** The timers that have neither run nor been cancelled. */
+    private final Set<NettyTimer> timers = ConcurrentHashMap.newKeySet();
+
+    /** The length of the suspends that the timers allow for. Owned by the watcher. */
+    private long caughtUpNanos;
 
     /** The current event loop of {@link #ioThread}. It is replaced if its thread dies. */
     private volatile EventLoop eventLoop;
@@ -26,7 +37,13 @@ public final class NettyLoop implements Loop {
 
     /** Registers a client with the shared threads, and uses the one that is assigned to it. */
     public NettyLoop(IoThreads threads) {
+        this(threads, BootClock.SYSTEM);
+    }
+
+    public NettyLoop(IoThreads threads, BootClock clock) {
         this.threads = threads;
+        this.clock = clock;
+        caughtUpNanos = clock.suspendedNanos();
         ioThread = threads.join();
         eventLoop = ioThread.liveLoop();
     }
@@ -38,7 +55,7 @@ public final class NettyLoop implements Loop {
 
     @Override
     public long nanoTime() {
-        return System.nanoTime();
+        return clock.nanoTime();
     }
 
     @Override
@@ -71,30 +88,70 @@ public final class NettyLoop implements Loop {
     public void replaceDeadThread(Runnable onDeath) {
         if (!isShutDown.get() && ioThread.hasDied(eventLoop)) {
             onDeath.run();
+            timers.clear();
             eventLoop = ioThread.liveLoop();
         }
     }
 
     @Override
     public Timer schedule(Runnable task, long delayNanos) {
-        EventLoop schedulingLoop = eventLoop;
-        Future<?> future =
-                schedulingLoop.schedule(() -> runLogged(task), delayNanos, TimeUnit.NANOSECONDS);
-        return () -> {
+        return new NettyTimer(task, delayNanos);
+    }
+
+    @Override
+    public void catchUpTimers() {
+        long suspendedNanos = clock.suspendedNanos();
+        if (suspendedNanos != caughtUpNanos) {
+            eventLoop.execute(this::restartTimers);
+            caughtUpNanos = suspendedNanos;
+        }
+    }
+
+    /** Timers that are overdue run in the order of their deadlines, as they do after a pause. */
+    private void restartTimers() {
+        long nowNanos = nanoTime();
+        timers.stream()
+                .sorted(Comparator.comparingLong(timer -> timer.dueNanos - nowNanos))
+                .forEachOrdered(timer -> timer.restart(nowNanos));
+    }
+
+    /** A timer on Netty's clock, which stops during a suspend. Owned by the loop. */
+    private final class NettyTimer implements Timer, Runnable {
+        private final EventLoop schedulingLoop = eventLoop;
+        private final Runnable task;
+        private final long dueNanos;
+        private Future<?> future;
+
+        NettyTimer(Runnable task, long delayNanos) {
+            this.task = task;
+            dueNanos = nanoTime() + delayNanos;
+            future = schedulingLoop.schedule(this, delayNanos, TimeUnit.NANOSECONDS);
+            timers.add(this);
+        }
+
+        void restart(long nowNanos) {
+            if (schedulingLoop == eventLoop && future.cancel(false)) {
+                future = schedulingLoop.schedule(this, dueNanos - nowNanos, TimeUnit.NANOSECONDS);
+            }
+        }
+
+        /** Logs the task's exception, which Netty would only store in an unread future. */
+        @Override
+        public void run() {
+            timers.remove(this);
+            try {
+                task.run();
+            } catch (RuntimeException | Error thrown) {
+                LOG.warn("a client timer threw an exception", thrown);
+            }
+        }
+
+        @Override
+        public void cancel() {
+            timers.remove(this);
             if (schedulingLoop == eventLoop) {
                 future.cancel(false);
             }
-        };
-    }
-
-    /**
-     * Runs a timer task and logs its exception, which Netty would only store in an unread future.
-     */
-    private static void runLogged(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException | Error thrown) {
-            LOG.warn("a client timer threw an exception", thrown);
         }
     }
 
