@@ -16,6 +16,7 @@ import io.raftlock.protocol.OneLine;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -128,6 +129,7 @@ public final class Hold {
                         deadlineNanos == null
                                 ? UNLIMITED
                                 : new State.Held(deadlineNanos, LossReason.MAX_HOLD_REACHED));
+        listIfLimited();
     }
 
     /** Creates a hold for one use of a cached lock. */
@@ -406,7 +408,10 @@ public final class Hold {
     public boolean startRelease() {
         while (isHeld()) {
             State previousState = currentState();
-            if (previousState instanceof State.Held && end(previousState, RELEASED)) {
+            if (previousState instanceof State.Held held && end(previousState, RELEASED)) {
+                if (held.deadlineNanos != null && token != null) {
+                    LimitedHolds.remove(token);
+                }
                 return true;
             }
         }
@@ -501,6 +506,22 @@ public final class Hold {
         return currentState() instanceof State.Held held ? held.deadlineNanos : null;
     }
 
+    /** Returns the time until the deadline, zero if the hold has ended, or null if it has none. */
+    @Nullable Duration timeToDeadline() {
+        if (!(currentState() instanceof State.Held held)) {
+            return Duration.ZERO;
+        }
+        return held.deadlineNanos == null
+                ? null
+                : Duration.ofNanos(Math.max(0, held.deadlineNanos - loop.nanoTime()));
+    }
+
+    private void listIfLimited() {
+        if (token != null && deadlineNanos() != null) {
+            LimitedHolds.add(token, this);
+        }
+    }
+
     /** Sets the deadline. Returns false if the hold has ended. Loop thread. */
     public boolean setDeadline(@Nullable Long deadlineNanos) {
         State current = stateAt(loop.nanoTime());
@@ -509,6 +530,7 @@ public final class Hold {
                 current instanceof State.Held
                         && state.compareAndSet(current, heldUntil(deadlineNanos));
         if (isUpdated) {
+            listIfLimited();
             startTimer();
         }
         return isUpdated;
