@@ -666,6 +666,7 @@
                 <d>net.jqwik:jqwik</d>
                 <d>org.jctools:jctools-core</d>
                 <d>org.junit.jupiter:junit-jupiter</d>
+                <d>org.xerial:sqlite-jdbc</d>
                 <d>org.xerial.snappy:snappy-java</d>
               </ignoredUnusedDeclaredDependencies>
               <ignoredUsedUndeclaredDependencies>

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.sql.Connection;
 import java.sql.Driver;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Properties;
 
 /** Databases that guards work with. Those that are servers are given by environment variables. */
@@ -12,6 +14,9 @@ enum Database {
     H2(new org.h2.Driver(), "", "jdbc:h2:mem:guards;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=60000"),
     POSTGRESQL(new org.postgresql.Driver(), "RAFT_LOCK_POSTGRESQL", ""),
     MARIADB(new org.mariadb.jdbc.Driver(), "RAFT_LOCK_MARIADB", ""),
+
+    /** Through MySQL's driver, which reports errors and cancels statements in its own way. */
+    MARIADB_CONNECTOR_J(mySqlDriver(), "RAFT_LOCK_MARIADB", ""),
 
     /** Where a row that an update leaves as it was does not count. */
     MARIADB_AFFECTED_ROWS(
@@ -45,12 +50,42 @@ enum Database {
                 url != null,
                 "%s is not set: it has the JDBC URL of a server, as .ci/run starts one"
                         .formatted(variable));
-        return url + option;
+        return (this == MARIADB_CONNECTOR_J ? url.replace("jdbc:mariadb:", "jdbc:mysql:") : url)
+                + option;
+    }
+
+    private static Driver mySqlDriver() {
+        try {
+            return new com.mysql.cj.jdbc.Driver();
+        } catch (SQLException failure) {
+            throw new IllegalStateException(failure);
+        }
+    }
+
+    /** Opens a connection with the default settings. */
+    Connection connect() throws SQLException {
+        return driver.connect(url(), new Properties());
+    }
+
+    static void execute(Connection connection, String... statements) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    static long number(Connection connection, String query) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(query)) {
+            rows.next();
+            return rows.getLong(1);
+        }
     }
 
     /** Opens a connection that is not in auto-commit mode. */
     Connection connect(int isolation) throws SQLException {
-        Connection connection = driver.connect(url(), new Properties());
+        Connection connection = connect();
         connection.setTransactionIsolation(isolation);
         connection.setAutoCommit(false);
         return connection;

@@ -10,6 +10,8 @@ import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Protects individual rows, each with a fence: a column with the highest token that the row has
@@ -33,17 +35,24 @@ import java.util.OptionalLong;
  * compared with a text column as text, and text for a numeric column must be a number. A key that
  * does not fit the columns causes an {@link IllegalArgumentException}.
  *
+ * <p>A call waits for a row that another transaction has locked no longer than the time limit of
+ * the token's hold, as described for {@link TableGuard}.
+ *
+ * <p>Works with PostgreSQL, MySQL, MariaDB, H2, SQL Server, SQLite, and any other database that
+ * accepts {@code SELECT ... FOR UPDATE}. With one that does not, the first call fails.
+ *
  * <p>The fence column is a {@code BIGINT}; NULL means that no token has been seen. All writers of a
  * row must use the same exclusive lock. Where a lock protects more than one row, or rows that are
  * inserted and deleted, use a {@link TableGuard}.
  */
 public final class ColumnGuard {
-    // SQLSTATE codes.
-    private static final String SERIALIZATION_FAILURE = "40001";
-
+    /** An SQLSTATE. */
     private static final String WRONG_PARAMETER_COUNT = "07001";
 
     private final TokenColumn fenceColumn;
+
+    /** The names of the unknown database products that have accepted the locking read. */
+    private final Set<String> acceptedProducts = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a guard. Names are matched like unquoted names in SQL, but may be keywords such as
@@ -83,7 +92,7 @@ public final class ColumnGuard {
      */
     public void raiseFenceOrThrow(Connection connection, FencingToken token, Object key)
             throws SQLException {
-        RowKey row = resolve(connection, key);
+        RowKey row = resolve(connection, token, key);
         if (!raiseFenceOf(connection, token, row)) {
             throw new NoSuchRowException(fenceColumn.table(), row);
         }
@@ -107,11 +116,25 @@ public final class ColumnGuard {
      */
     public boolean raiseFence(Connection connection, FencingToken token, Object key)
             throws SQLException {
-        return raiseFenceOf(connection, token, resolve(connection, key));
+        return raiseFenceOf(connection, token, resolve(connection, token, key));
     }
 
-    private RowKey resolve(Connection connection, Object key) throws SQLException {
-        return fenceColumn.keyColumns().resolve(connection, fenceColumn.table(), key);
+    private RowKey resolve(Connection connection, FencingToken token, Object key)
+            throws SQLException {
+        RowKey row = fenceColumn.keyColumns().resolve(connection, fenceColumn.table(), key);
+        // Most calls need no locking read, so a database that rejects it would fail only later.
+        if (Product.of(connection) == Product.OTHER) {
+            String product = connection.getMetaData().getDatabaseProductName();
+            if (!acceptedProducts.contains(product)) {
+                OptionalLong unused = fenceColumn.read(waitFor(connection, token, row), row);
+                acceptedProducts.add(product);
+            }
+        }
+        return row;
+    }
+
+    private RowWait waitFor(Connection connection, FencingToken token, RowKey key) {
+        return new RowWait(connection, token, fenceColumn.table() + " " + key);
     }
 
     private boolean raiseFenceOf(Connection connection, FencingToken token, RowKey key)
@@ -147,12 +170,24 @@ public final class ColumnGuard {
                                 fenceColumn.table().quoted(connection),
                                 fenceColumn.column().quoted(connection),
                                 fenceColumn.keyColumns().condition(connection));
-        try (PreparedStatement raise = connection.prepareStatement(statement)) {
-            raise.setLong(1, token.value());
-            int next = key.bind(raise, 2);
-            raise.setLong(next, token.value());
-            return raise.executeUpdate() > 0;
+        return waitFor(connection, token, key)
+                .run(
+                        statement,
+                        raise -> {
+                            raise.setLong(1, token.value());
+                            int next = key.bind(raise, 2);
+                            raise.setLong(next, token.value());
+                            return countRows(raise) > 0;
+                        });
+    }
+
+    private static int countRows(PreparedStatement update) throws SQLException {
+        int count = update.executeUpdate();
+        if (count < 0) {
+            throw new SQLException(
+                    "a ColumnGuard needs update counts, but the database reported none: roll back, and in SQL Server, SET NOCOUNT OFF");
         }
+        return count;
     }
 
     /**
@@ -168,7 +203,7 @@ public final class ColumnGuard {
             throw new SQLTransactionRollbackException(
                     "the row \"%s %s\" has changed since this transaction took its snapshot: roll back and repeat the transaction"
                             .formatted(fenceColumn.table(), key),
-                    SERIALIZATION_FAILURE);
+                    Sql.SERIALIZATION_FAILURE);
         }
     }
 
@@ -189,7 +224,7 @@ public final class ColumnGuard {
             String assignments,
             @Nullable Object... values)
             throws SQLException {
-        RowKey row = resolve(connection, key);
+        RowKey row = resolve(connection, token, key);
         if (!updateRow(connection, token, row, assignments, values)) {
             throw new NoSuchRowException(fenceColumn.table(), row);
         }
@@ -216,7 +251,7 @@ public final class ColumnGuard {
             String assignments,
             @Nullable Object... values)
             throws SQLException {
-        return updateRow(connection, token, resolve(connection, key), assignments, values);
+        return updateRow(connection, token, resolve(connection, token, key), assignments, values);
     }
 
     private boolean updateRow(
@@ -238,7 +273,8 @@ public final class ColumnGuard {
         }
         OptionalLong fence = readFenceOrThrowIfStale(connection, token, key);
         // With the driver option useAffectedRows, MySQL does not count an unchanged row.
-        if (fence.isPresent() && !(fenceEquals(fence, token) && Dialect.isMySql(connection))) {
+        if (fence.isPresent()
+                && !(fenceEquals(fence, token) && Product.of(connection).isMySqlFamily())) {
             throw new SQLException(
                     "the row \"%s %s\" exists, but the update skipped it: check the table's triggers and row security policies"
                             .formatted(fenceColumn.table(), key));
@@ -249,10 +285,10 @@ public final class ColumnGuard {
     /** Returns the highest token that the row has seen, if there is such a row. */
     private OptionalLong readFenceOrThrowIfStale(
             Connection connection, FencingToken token, RowKey key) throws SQLException {
-        OptionalLong highest = fenceColumn.read(connection, key);
+        RowWait wait = waitFor(connection, token, key);
+        OptionalLong highest = fenceColumn.read(wait, key);
         if (highest.isPresent() && highest.getAsLong() > token.value()) {
-            throw new StaleTokenException(
-                    fenceColumn.table() + " " + key, token, highest.getAsLong());
+            throw new StaleTokenException(wait.resource(), token, highest.getAsLong());
         }
         return highest;
     }
@@ -272,19 +308,22 @@ public final class ColumnGuard {
                                 fenceColumn.column().quoted(connection),
                                 assignments,
                                 fenceColumn.keyColumns().condition(connection));
-        try (PreparedStatement update = connection.prepareStatement(statement)) {
-            int index = 1;
-            update.setLong(index++, token.value());
-            for (Object value : values) {
-                update.setObject(index++, value);
-            }
-            index = key.bind(update, index);
-            update.setLong(index, token.value());
-            if (Dialect.isMySql(connection)) {
-                requireNoSurplusValues(update, index, assignments, values.length);
-            }
-            return update.executeUpdate();
-        }
+        return waitFor(connection, token, key)
+                .run(
+                        statement,
+                        update -> {
+                            int index = 1;
+                            update.setLong(index++, token.value());
+                            for (Object value : values) {
+                                update.setObject(index++, value);
+                            }
+                            index = key.bind(update, index);
+                            update.setLong(index, token.value());
+                            if (Product.of(connection).isMySqlFamily()) {
+                                requireNoSurplusValues(update, index, assignments, values.length);
+                            }
+                            return countRows(update);
+                        });
     }
 
     /**

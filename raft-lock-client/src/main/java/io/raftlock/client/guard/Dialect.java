@@ -23,13 +23,11 @@ enum Dialect {
             END $create$""",
             """
             INSERT INTO %s AS seen (lock_name, token) VALUES (?, ?)
-            ON CONFLICT (lock_name) DO UPDATE SET token = excluded.token WHERE seen.token <= ?""",
-            1),
+            ON CONFLICT (lock_name) DO UPDATE SET token = excluded.token WHERE seen.token <= ?
+            RETURNING token"""),
 
     /**
      * Names are stored as bytes, because MySQL's text comparison ignores case and trailing spaces.
-     * The update count is 1 for an inserted row and 2 for a changed one. For an unchanged row it is
-     * 0 or 1, depending on the driver option {@code useAffectedRows}.
      */
     MYSQL(
             """
@@ -37,8 +35,7 @@ enum Dialect {
             ENGINE = InnoDB""",
             """
             INSERT INTO %s (lock_name, token) VALUES (?, ?)
-            ON DUPLICATE KEY UPDATE token = GREATEST(token, ?)""",
-            2),
+            ON DUPLICATE KEY UPDATE token = GREATEST(token, ?)"""),
 
     H2(
             "CREATE TABLE IF NOT EXISTS %s (lock_name VARCHAR(512) PRIMARY KEY, token BIGINT NOT NULL)",
@@ -47,37 +44,26 @@ enum Dialect {
             USING (SELECT CAST(? AS VARCHAR(512)) AS lock_name, CAST(? AS BIGINT) AS token) AS shown
             ON seen.lock_name = shown.lock_name
             WHEN MATCHED AND seen.token <= ? THEN UPDATE SET token = shown.token
-            WHEN NOT MATCHED THEN INSERT VALUES (shown.lock_name, shown.token)""",
-            1);
+            WHEN NOT MATCHED THEN INSERT VALUES (shown.lock_name, shown.token)""");
 
     private final String createTemplate;
     private final String raiseTemplate;
-    private final int acceptedUpdateCount;
 
-    Dialect(String createTemplate, String raiseTemplate, int acceptedUpdateCount) {
+    Dialect(String createTemplate, String raiseTemplate) {
         this.createTemplate = createTemplate;
         this.raiseTemplate = raiseTemplate;
-        this.acceptedUpdateCount = acceptedUpdateCount;
     }
 
     static Dialect of(Connection connection) throws SQLException {
-        if (isMySql(connection)) {
-            return MYSQL;
-        }
-        String product = connection.getMetaData().getDatabaseProductName();
-        return switch (product) {
-            case "PostgreSQL" -> POSTGRESQL;
-            case "H2" -> H2;
-            default ->
+        return switch (Product.of(connection)) {
+            case POSTGRESQL -> POSTGRESQL;
+            case MYSQL, MARIADB -> MYSQL;
+            case H2 -> H2;
+            case SQL_SERVER, SQLITE, OTHER ->
                     throw new SQLFeatureNotSupportedException(
                             "a TableGuard supports PostgreSQL, MySQL, MariaDB and H2, but not %s; try a ColumnGuard"
-                                    .formatted(product));
+                                    .formatted(connection.getMetaData().getDatabaseProductName()));
         };
-    }
-
-    static boolean isMySql(Connection connection) throws SQLException {
-        String product = connection.getMetaData().getDatabaseProductName();
-        return "MySQL".equals(product) || "MariaDB".equals(product);
     }
 
     /** Returns the statement that creates the table. */
@@ -91,14 +77,6 @@ enum Dialect {
      */
     String raise(String table) {
         return raiseTemplate.formatted(table);
-    }
-
-    /**
-     * Returns the update count that proves that the token was accepted. Any other count is
-     * inconclusive, and the caller must read the row.
-     */
-    int acceptedUpdateCount() {
-        return acceptedUpdateCount;
     }
 
     /** Returns the lock name in the form that the table stores. */

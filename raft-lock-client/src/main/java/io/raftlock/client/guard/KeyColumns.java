@@ -32,7 +32,7 @@ record KeyColumns(List<SqlName> names) {
      */
     RowKey resolve(Connection connection, SqlName table, Object key) throws SQLException {
         List<?> callerValues = valuesOf(table, key);
-        boolean isMySql = Dialect.isMySql(connection);
+        boolean isMySql = Product.of(connection).isMySqlFamily();
         if (!isMySql && callerValues.stream().noneMatch(UUID.class::isInstance)) {
             return RowKey.of(callerValues);
         }

@@ -3,47 +3,66 @@ package io.raftlock.client.guard;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockGrant;
-import io.raftlock.protocol.LockName;
+import io.raftlock.client.internal.base.Durations;
+
+import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.SQLIntegrityConstraintViolationException;
-import java.sql.SQLTransactionRollbackException;
-import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeoutException;
+
+import javax.sql.DataSource;
 
 /**
  * Protects everything that a transaction writes, using a table with the highest token of each lock.
  * Works with PostgreSQL, MySQL, MariaDB and H2. Safe for use by several threads.
  *
  * <pre>{@code
- * try (LockGrant grant = client.lock("orders/42").acquire()) {
- *     connection.setAutoCommit(false);
- *     guard.check(connection, grant); // throws StaleTokenException
+ * guard.run(dataSource, client.lock("orders/42"), Duration.ofSeconds(10), connection -> {
  *     // ... read and write ...
- *     connection.commit();
- * }
+ * });
  * }</pre>
  *
- * <p>Call {@code check} first in the transaction, so that the transaction reads what earlier
- * holders have committed. In MySQL and MariaDB, any read before the check establishes a snapshot
- * that may miss their writes. Until the transaction ends, checks of the same lock wait, so no write
- * of an earlier holder can come after that of a later one. The same token is accepted repeatedly,
- * so a holder may run many transactions.
+ * <p>{@link #run} and {@link #call} manage both the lock and the transaction. If you manage them
+ * yourself, call {@code check} first in the transaction, and commit before you release the lock.
+ * Until the transaction ends, checks of the same lock wait, so no write of an earlier holder can
+ * come after that of a later one. The same token is accepted repeatedly, so a holder may run many
+ * transactions.
  *
- * <p>The guard is safe at every isolation level. Above READ COMMITTED, a check that had to wait may
- * end with the database's serialization failure, as any write may: retry the transaction.
+ * <p>If the hold has a time limit, a check waits no longer than what is left of it, rounded up to
+ * whole seconds, and then throws {@link SQLException}. It finds the limit through the token object
+ * that the hold returned; a token that was rebuilt from its number has none.
  *
- * <p>The table keeps a row for each lock that was ever checked. Do not use this guard with
- * semaphores: it would reject all holders but the latest.
+ * <p>Above READ COMMITTED, a check ends with a serialization failure if the transaction's snapshot
+ * lacks an earlier holder's commit, and may do so if it had to wait: retry the transaction.
+ *
+ * <p>The table keeps a row for each lock that was ever checked. Do not use this guard with read
+ * locks or semaphores: it would reject all holders but the latest.
  */
 public final class TableGuard {
     private static final String DEFAULT_TABLE = "raft_lock_guard";
 
-    /** The SQLSTATE that tells the caller to retry the transaction. */
-    private static final String SERIALIZATION_FAILURE = "40001";
+    /** How long a call waits for its lock by default, beyond one frozen holder's time limit. */
+    private static final Duration DEFAULT_QUEUE_TIME = Duration.ofSeconds(30);
+
+    /** The work of a guarded transaction. */
+    @FunctionalInterface
+    public interface SqlConsumer {
+        /** Reads and writes through the transaction's connection. */
+        void accept(Connection connection) throws SQLException;
+    }
+
+    /** The work of a guarded transaction that has a result. */
+    @FunctionalInterface
+    public interface SqlFunction<T extends @Nullable Object> {
+        /** Reads and writes through the transaction's connection, and returns the result. */
+        T apply(Connection connection) throws SQLException;
+    }
 
     private final TokenColumn tokenColumn;
 
@@ -74,9 +93,80 @@ public final class TableGuard {
      */
     public void createTable(Connection connection) throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(dialect.create(tokenColumn.table().quoted(connection)));
-        }
+        Sql.execute(connection, dialect.create(tokenColumn.table().quoted(connection)));
+    }
+
+    /** As {@link #call(DataSource, DistributedLock, Duration, SqlFunction)}, without a result. */
+    public void run(
+            DataSource dataSource, DistributedLock lock, Duration timeLimit, SqlConsumer work)
+            throws SQLException, InterruptedException, TimeoutException {
+        Objects.requireNonNull(work, "work");
+        Boolean unused =
+                call(
+                        dataSource,
+                        lock,
+                        timeLimit,
+                        connection -> {
+                            work.accept(connection);
+                            return true;
+                        });
+    }
+
+    /**
+     * Runs the work in a guarded transaction, and returns its result. Acquires the lock for this
+     * thread, takes a connection, raises the fence, runs the work, checks the hold and the fence
+     * again, commits, and releases the lock. Returns normally if and only if it has committed, even
+     * if the lock was lost afterwards. The connection is closed with the settings that it came
+     * with.
+     *
+     * <p>The work returns to commit, and throws to roll back. After an SQL error, it can go on only
+     * by rolling back to a savepoint. Closing the connection has no effect.
+     *
+     * <p>The call waits for the lock for the time limit plus 30 seconds.
+     *
+     * @param lock an exclusive lock or a lock set, which this thread does not hold
+     * @param timeLimit how long the work may take. After that the lock is lost, and PostgreSQL,
+     *     MySQL and MariaDB end a transaction that has been idle for as long
+     * @throws TimeoutException if the lock stayed with other owners; the work has not run
+     * @throws InterruptedException if the thread was interrupted before it acquired the lock
+     * @throws io.raftlock.client.ClusterUnavailableException if the cluster did not respond; the
+     *     work has not run
+     * @throws io.raftlock.client.LockLostException if the lock was lost, or the time was up, before
+     *     the commit; nothing was committed
+     * @throws StaleTokenException if the guard has seen a later holder; the work has not run
+     * @throws SQLException if a statement failed, even if the work caught the exception, or the
+     *     database refused the commit; nothing was committed
+     * @throws io.raftlock.client.OutcomeUnknownException if the database did not confirm the
+     *     commit, which may have taken effect
+     * @throws IllegalStateException if the connection was already in a transaction, or the work
+     *     tried to end the transaction. What the work has committed with SQL text, such as {@code
+     *     COMMIT} or MySQL's DDL, stays committed
+     */
+    public <T extends @Nullable Object> T call(
+            DataSource dataSource, DistributedLock lock, Duration timeLimit, SqlFunction<T> work)
+            throws SQLException, InterruptedException, TimeoutException {
+        long limitMillis =
+                Durations.holdMillis(
+                        "the time limit", Objects.requireNonNull(timeLimit, "timeLimit"));
+        return call(dataSource, lock, DEFAULT_QUEUE_TIME.plusMillis(limitMillis), timeLimit, work);
+    }
+
+    /**
+     * As {@link #call(DataSource, DistributedLock, Duration, SqlFunction)}, but waits for the lock
+     * no longer than the given time.
+     *
+     * @param maxWait as for {@link DistributedLock#tryLock(Duration)}
+     */
+    public <T extends @Nullable Object> T call(
+            DataSource dataSource,
+            DistributedLock lock,
+            Duration maxWait,
+            Duration timeLimit,
+            SqlFunction<T> work)
+            throws SQLException, InterruptedException, TimeoutException {
+        Objects.requireNonNull(dataSource, "dataSource");
+        Objects.requireNonNull(work, "work");
+        return new GuardedTransaction(this, lock, timeLimit).call(dataSource, maxWait, work);
     }
 
     /**
@@ -95,14 +185,6 @@ public final class TableGuard {
         return check(connection, lock.names(), lock.fencingToken());
     }
 
-    private FencingToken check(Connection connection, List<String> names, FencingToken token)
-            throws SQLException {
-        for (String name : names) {
-            FencingToken unused = check(connection, name, token);
-        }
-        return token;
-    }
-
     /**
      * Checks that the guard has seen no later holder of the lock, and blocks later holders until
      * the transaction ends.
@@ -110,58 +192,66 @@ public final class TableGuard {
      * @return the token
      * @throws StaleTokenException if the guard has seen a later holder; the caller must roll back
      *     the transaction
+     * @throws SQLException with SQLSTATE 40001 if the transaction's snapshot lacks an earlier
+     *     holder's commit
      * @throws IllegalStateException if the connection is in auto-commit mode, where the check would
      *     protect no other statement
      */
     public FencingToken check(Connection connection, String lockName, FencingToken token)
             throws SQLException {
-        String name = new LockName(lockName).value();
+        return check(connection, List.of(lockName), token);
+    }
+
+    /** As {@link #check(Connection, String, FencingToken)}, for all names of a lock set. */
+    public FencingToken check(Connection connection, List<String> lockNames, FencingToken token)
+            throws SQLException {
+        if (lockNames.isEmpty()) {
+            throw new IllegalArgumentException("a check needs the name of at least one lock");
+        }
         Objects.requireNonNull(token, "token");
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(
                     "the check protects a transaction, but this connection is in auto-commit mode: call setAutoCommit(false) first");
         }
-        Dialect dialect = Dialect.of(connection);
-        Object key = dialect.key(name);
-        if (!raise(connection, dialect, key, token)) {
-            long highest = tokenColumn.read(connection, RowKey.of(List.of(key))).orElseThrow();
-            if (highest > token.value()) {
-                throw new StaleTokenException(name, token, highest);
-            }
+        List<LockFence> fences = fences(connection, lockNames, token);
+        if (mayHaveOldSnapshot(connection)) {
+            requireCurrentSnapshot(fences);
+        }
+        for (LockFence fence : fences) {
+            fence.raise();
         }
         return token;
     }
 
-    /**
-     * Raises the lock's stored token. Returns true if the token was definitely accepted, or false
-     * if the row must be read to find out.
-     */
-    private boolean raise(Connection connection, Dialect dialect, Object key, FencingToken token)
+    List<LockFence> fences(Connection connection, List<String> lockNames, FencingToken token)
             throws SQLException {
-        try {
-            return executeRaise(connection, dialect, key, token);
-        } catch (SQLIntegrityConstraintViolationException insertedMeanwhile) {
-            // H2 throws this if another transaction inserted the row after this one looked for it.
-            // A retry finds the row, unless this transaction reads from an older snapshot.
-            if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
-                throw new SQLTransactionRollbackException(
-                        "another transaction checked this lock first: retry this transaction",
-                        SERIALIZATION_FAILURE,
-                        insertedMeanwhile);
-            }
-            return executeRaise(connection, dialect, key, token);
+        List<LockFence> fences = new ArrayList<>();
+        for (String name : lockNames) {
+            fences.add(new LockFence(tokenColumn, connection, name, token));
         }
+        return fences;
     }
 
-    private boolean executeRaise(
-            Connection connection, Dialect dialect, Object key, FencingToken token)
-            throws SQLException {
-        String statement = dialect.raise(tokenColumn.table().quoted(connection));
-        try (PreparedStatement raise = connection.prepareStatement(statement)) {
-            raise.setObject(1, key);
-            raise.setLong(2, token.value());
-            raise.setLong(3, token.value());
-            return raise.executeUpdate() == dialect.acceptedUpdateCount();
+    /**
+     * Other databases refuse to change a row that is newer than the snapshot, but InnoDB's
+     * REPEATABLE READ does not. Only MariaDB can tell that the transaction has read nothing yet.
+     */
+    private static boolean mayHaveOldSnapshot(Connection connection) throws SQLException {
+        Product product = Product.of(connection);
+        return product.isMySqlFamily()
+                && (product == Product.MYSQL
+                        || !"0".equals(Sql.query(connection, "SELECT @@in_transaction")))
+                && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ;
+    }
+
+    /** Locks every row first, because the first plain read takes the snapshot if there is none. */
+    private static void requireCurrentSnapshot(List<LockFence> fences) throws SQLException {
+        List<OptionalLong> stored = new ArrayList<>();
+        for (LockFence fence : fences) {
+            stored.add(fence.lockUnchanged());
+        }
+        for (int i = 0; i < fences.size(); i++) {
+            fences.get(i).requireInSnapshot(stored.get(i));
         }
     }
 

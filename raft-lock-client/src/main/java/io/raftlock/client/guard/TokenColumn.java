@@ -14,29 +14,46 @@ record TokenColumn(SqlName table, KeyColumns keyColumns, SqlName column) {
      * is returned as 0. Locks the row, because a plain read in REPEATABLE READ may return an old
      * value.
      */
-    OptionalLong read(Connection connection, RowKey key) throws SQLException {
-        return select(connection, key, " FOR UPDATE");
+    OptionalLong read(RowWait wait, RowKey key) throws SQLException {
+        Connection connection = wait.connection();
+        String query =
+                switch (Product.of(connection)) {
+                    case SQL_SERVER -> query(connection, " WITH (UPDLOCK, ROWLOCK)", "");
+                    // SQLite has no row locks: the update before this read locks the whole file.
+                    case SQLITE -> query(connection, "", "");
+                    case POSTGRESQL, MYSQL, MARIADB, H2, OTHER ->
+                            query(connection, "", " FOR UPDATE");
+                };
+        return wait.run(query, select -> select(select, key));
     }
 
     /** As {@link #read}, but returns what a plain read sees, and locks nothing. */
     OptionalLong readSnapshot(Connection connection, RowKey key) throws SQLException {
-        return select(connection, key, "");
+        try (PreparedStatement select = connection.prepareStatement(query(connection, "", ""))) {
+            return select(select, key);
+        }
     }
 
-    private OptionalLong select(Connection connection, RowKey key, String lockingClause)
+    private String query(Connection connection, String tableHint, String lockingClause)
             throws SQLException {
-        String query =
-                "SELECT %s FROM %s WHERE %s%s"
-                        .formatted(
-                                column.quoted(connection),
-                                table.quoted(connection),
-                                keyColumns.condition(connection),
-                                lockingClause);
-        try (PreparedStatement select = connection.prepareStatement(query)) {
-            key.bind(select, 1);
-            try (ResultSet rows = select.executeQuery()) {
-                return rows.next() ? OptionalLong.of(rows.getLong(1)) : OptionalLong.empty();
-            }
+        return "SELECT %s FROM %s%s WHERE %s%s"
+                .formatted(
+                        column.quoted(connection),
+                        table.quoted(connection),
+                        tableHint,
+                        keyColumns.condition(connection),
+                        lockingClause);
+    }
+
+    private static OptionalLong select(PreparedStatement select, RowKey key) throws SQLException {
+        key.bind(select, 1);
+        return tokenOf(select);
+    }
+
+    /** Runs a statement whose result is a token or no row. */
+    static OptionalLong tokenOf(PreparedStatement statement) throws SQLException {
+        try (ResultSet rows = statement.executeQuery()) {
+            return rows.next() ? OptionalLong.of(rows.getLong(1)) : OptionalLong.empty();
         }
     }
 }

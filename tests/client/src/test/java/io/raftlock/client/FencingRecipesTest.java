@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -92,18 +93,19 @@ class FencingRecipesTest extends ThreadedClient {
             this.amount = amount;
         }
 
-        void asInTheReadme(Connection connection) throws SQLException {
-            ColumnGuard accounts = new ColumnGuard("account", "id", "fence");
-            DistributedLock lock = client.lock("accounts/A-7");
-            lock.lock();
-            try {
-                FencingToken token = lock.fencingToken();
-                accounts.raiseFenceOrThrow(connection, token, "A-7");
-                long balance = readBalance(connection, "A-7");
-                accounts.updateOrThrow(connection, token, "A-7", "balance = ?", balance + amount);
-            } finally {
-                lock.unlock();
+        void asInTheReadme() throws Exception {
+            TableGuard guard = new TableGuard();
+            try (Connection connection = dataSource.getConnection()) {
+                guard.createTable(connection);
             }
+            guard.run(
+                    dataSource,
+                    client.lock("accounts/A-7"),
+                    Duration.ofSeconds(10),
+                    connection -> {
+                        long balance = readBalance(connection, "A-7");
+                        writeBalance(connection, "A-7", balance + amount);
+                    });
         }
 
         void withColumnGuard(Connection connection) throws SQLException {
@@ -126,8 +128,6 @@ class FencingRecipesTest extends ThreadedClient {
 
         void withTableGuard(Connection connection) throws SQLException {
             TableGuard guard = new TableGuard();
-            guard.createTable(connection);
-
             try (LockGrant grant = client.lock("orders/42").acquire()) {
                 connection.setAutoCommit(false);
                 guard.check(connection, grant);
@@ -175,7 +175,11 @@ class FencingRecipesTest extends ThreadedClient {
 
         private void book(Connection connection) {
             long balance = readBalance(connection, "A-7");
-            on(connection).update("UPDATE account SET balance = ?", balance + amount);
+            writeBalance(connection, "A-7", balance + amount);
+        }
+
+        private void writeBalance(Connection connection, String id, long balance) {
+            on(connection).update("UPDATE account SET balance = ? WHERE id = ?", balance, id);
         }
 
         private long readBalance(Connection connection, String id) {
@@ -199,7 +203,8 @@ class FencingRecipesTest extends ThreadedClient {
         jdbc.execute("INSERT INTO account VALUES ('A-7', 100, 0)");
         // With a row for each lock, so that H2 reports a waiting check as blocked.
         new TableGuard().createTable(keepsDatabaseOpen);
-        jdbc.execute("INSERT INTO raft_lock_guard VALUES ('orders/42', 0), ('k', 0)");
+        jdbc.execute(
+                "INSERT INTO raft_lock_guard VALUES ('orders/42', 0), ('k', 0), ('accounts/A-7', 0)");
     }
 
     @AfterEach
@@ -209,7 +214,8 @@ class FencingRecipesTest extends ThreadedClient {
 
     @Test
     void theReadmeRefusesTheLateWrite() throws Exception {
-        assertThat(race(Holder::asInTheReadme)).isEqualTo(Balances.LATE_WRITE_REFUSED);
+        assertThat(race((holder, connection) -> holder.asInTheReadme()))
+                .isEqualTo(Balances.LATE_WRITE_REFUSED);
     }
 
     @Test
@@ -249,7 +255,7 @@ class FencingRecipesTest extends ThreadedClient {
     void thePagesHaveNoOtherRecipes() throws IOException {
         String code = codeOf(Files.readString(THIS_FILE));
         assertThat(blocks("java", guardsSection()))
-                .hasSize(4)
+                .hasSize(5)
                 .allMatch(block -> code.contains(codeOf(block)));
         String readme = blocks("java", Files.readString(SourceTree.file("README.md"))).get(0);
         assertThat(code).contains(codeOf(readme.substring(readme.indexOf('{') + 1)));

@@ -1,0 +1,134 @@
+package io.raftlock.client.guard;
+
+import io.raftlock.client.FencingToken;
+import io.raftlock.protocol.LockName;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
+import java.sql.SQLTransactionRollbackException;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** One lock's row in the table of a {@link TableGuard}, as one holder's transaction uses it. */
+final class LockFence {
+    /** MySQL's update count for an existing row that an upsert has changed. */
+    private static final int ROW_CHANGED = 2;
+
+    private final TokenColumn column;
+    private final Connection connection;
+    private final Dialect dialect;
+    private final String name;
+    private final FencingToken token;
+    private final RowKey key;
+    private final RowWait wait;
+
+    LockFence(TokenColumn column, Connection connection, String lockName, FencingToken token)
+            throws SQLException {
+        this.column = column;
+        this.connection = connection;
+        this.name = new LockName(lockName).value();
+        this.token = token;
+        this.dialect = Dialect.of(connection);
+        this.key = RowKey.of(List.of(dialect.key(name)));
+        this.wait = new RowWait(connection, token, name);
+    }
+
+    /**
+     * Raises the fence to the token, and locks the row until the transaction ends. Only the stored
+     * token counts as proof, because triggers change update counts.
+     */
+    void raise() throws SQLException {
+        OptionalLong stored;
+        try {
+            stored = upsert();
+        } catch (SQLIntegrityConstraintViolationException insertedMeanwhile) {
+            // H2 throws this if another transaction inserted the row after this one looked for it.
+            // A retry finds the row, unless this transaction reads from an older snapshot.
+            if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
+                throw new SQLTransactionRollbackException(
+                        "another transaction checked this lock first: retry this transaction",
+                        Sql.SERIALIZATION_FAILURE,
+                        insertedMeanwhile);
+            }
+            stored = upsert();
+        }
+        requireToken(stored.isPresent() ? stored : column.read(wait, key));
+    }
+
+    /** Returns the stored token, if the database reports it. */
+    private OptionalLong upsert() throws SQLException {
+        return wait.run(
+                dialect.raise(column.table().quoted(connection)),
+                upsert -> {
+                    bind(upsert, token.value());
+                    if (dialect == Dialect.POSTGRESQL) {
+                        return TokenColumn.tokenOf(upsert);
+                    }
+                    upsert.executeUpdate();
+                    return OptionalLong.empty();
+                });
+    }
+
+    private void bind(PreparedStatement upsert, long raiseTo) throws SQLException {
+        key.bind(upsert, 1);
+        upsert.setLong(2, token.value());
+        upsert.setLong(3, raiseTo);
+    }
+
+    /** Throws unless the fence stands at the token. */
+    void requireRaised() throws SQLException {
+        requireToken(column.read(wait, key));
+    }
+
+    private void requireToken(OptionalLong stored) throws SQLException {
+        requireNotStale(stored);
+        if (!stored.equals(OptionalLong.of(token.value()))) {
+            throw new SQLException(
+                    "the table %s has not kept the token of \"%s\": check its triggers and row security policies, and let only the guard write to it"
+                            .formatted(column.table(), name));
+        }
+    }
+
+    private void requireNotStale(OptionalLong stored) {
+        if (stored.orElse(0) > token.value()) {
+            throw new StaleTokenException(name, token, stored.getAsLong());
+        }
+    }
+
+    /**
+     * Locks the row in MySQL without changing it, and returns its token. Once a transaction has
+     * changed a row, it can no longer read the version in its snapshot.
+     *
+     * <p>A locking read alone would lock the gap where a missing row belongs, and two new locks
+     * would deadlock on their inserts. So an upsert that raises nothing comes first.
+     */
+    OptionalLong lockUnchanged() throws SQLException {
+        Sql.execute(connection, "SAVEPOINT raft_lock_unchanged");
+        int count =
+                wait.run(
+                        dialect.raise(column.table().quoted(connection)),
+                        upsert -> {
+                            bind(upsert, Long.MIN_VALUE);
+                            return upsert.executeUpdate();
+                        });
+        if (count == ROW_CHANGED) {
+            // A trigger has set another column.
+            Sql.execute(connection, "ROLLBACK TO SAVEPOINT raft_lock_unchanged");
+        }
+        OptionalLong stored = column.read(wait, key);
+        requireNotStale(stored);
+        return stored;
+    }
+
+    /** Throws unless the transaction's snapshot has the token that {@link #lockUnchanged} found. */
+    void requireInSnapshot(OptionalLong stored) throws SQLException {
+        if (!column.readSnapshot(connection, key).equals(stored)) {
+            throw new SQLTransactionRollbackException(
+                    "a holder of \"%s\" has committed since this transaction took its snapshot: roll back and repeat the transaction, with the check before its first query"
+                            .formatted(name),
+                    Sql.SERIALIZATION_FAILURE);
+        }
+    }
+}
