@@ -145,7 +145,7 @@ class HandOffIT {
             clients.get(0).lock("wanted").unlock();
             assertThat(cluster.awaitAgreement().holds()).isZero();
         } finally {
-            clients.forEach(RaftLockClient::close);
+            clients.forEach(each -> each.close(Duration.ZERO));
         }
     }
 

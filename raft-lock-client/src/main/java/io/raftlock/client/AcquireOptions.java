@@ -126,10 +126,11 @@ public final class AcquireOptions {
     }
 
     /**
-     * Makes a timed acquire distinguish a held lock from an outage. When the time is up, the
-     * acquire returns false or empty only if the cluster has reported that the lock is held and the
-     * client is still connected to a leader. Otherwise the acquire fails with {@link
-     * ClusterUnavailableException}, which can also happen if the time is too short to connect.
+     * Makes a timed acquire distinguish a held lock even from a short outage, such as a failover.
+     * When the time is up, the acquire returns false or empty only if the cluster has reported that
+     * the lock is held and the client is still connected to a leader. Otherwise the acquire fails
+     * with {@link ClusterUnavailableException}, which can also happen if the time is too short to
+     * connect.
      */
     public AcquireOptions failIfUnavailable() {
         return with(copy -> copy.failsIfUnavailable = true);

@@ -85,6 +85,8 @@ public interface DistributedLatch {
      *
      * @param timeout how long to wait
      * @return whether it is open
+     * @throws ClusterUnavailableException in an outage, as for {@link
+     *     DistributedLock#tryLock(Duration)}
      * @throws InterruptedException if interrupted while waiting
      * @throws LockRefusedException as for {@link #await()}
      */

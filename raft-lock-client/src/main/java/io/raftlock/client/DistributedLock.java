@@ -62,8 +62,8 @@ import java.util.function.Supplier;
  * responds, except where stated.
  *
  * <p>Methods that acquire the lock throw {@link IllegalStateException} if the client is closed
- * before or while they run; futures fail with it. Closing the client ends all holds: {@link
- * #unlock} and {@link #fencingToken} throw {@link LockLostException}, and {@link
+ * before or while they run; futures fail with it. Closing the client ends the holds that outlast
+ * its wait: {@link #unlock} and {@link #fencingToken} throw {@link LockLostException}, and {@link
  * #isHeldByCurrentThread} is false.
  */
 public interface DistributedLock extends Lock {
@@ -133,13 +133,13 @@ public interface DistributedLock extends Lock {
      * a leader, the call returns on time. If the time is too short for any response, the call does
      * not wait in the queue.
      *
-     * @return whether this thread acquired the lock; also false if the cluster could not be reached
-     *     in that time
+     * @return whether this thread acquired the lock; also false if the time ran out during a
+     *     failover
      * @throws InterruptedException if the thread was interrupted before it acquired the lock
      * @throws LockLostException if this thread has lost the lock and the loss has not been reported
      *     yet
-     * @throws ClusterUnavailableException if the time is not positive and no response arrived
-     *     within the client's request timeout
+     * @throws ClusterUnavailableException if the time ran out in an outage: no leader has served
+     *     the client for its request timeout, or ever, or the cluster is in a restore grace period
      * @throws SessionExpiredException if the session was lost while waiting
      * @throws LockRefusedException if the cluster refused the request
      */
@@ -437,9 +437,8 @@ public interface DistributedLock extends Lock {
      * #tryLock(long, TimeUnit)}.
      *
      * @param maxWait how long to wait, by the local monotonic clock
-     * @return the grant, or empty if the lock or the cluster was not available in that time
-     * @throws ClusterUnavailableException if the time is not positive and no response arrived
-     *     within the client's request timeout
+     * @return the grant, or empty if the lock was not available in that time
+     * @throws ClusterUnavailableException in an outage, as for {@link #tryLock(long, TimeUnit)}
      * @throws java.util.concurrent.CancellationException if the thread was interrupted before it
      *     acquired the lock
      * @throws SessionExpiredException if the session was lost while waiting
@@ -454,8 +453,8 @@ public interface DistributedLock extends Lock {
      *
      * @param maxWait how long to wait
      * @param options the options for this acquire
-     * @return the grant, or empty if the lock or the cluster was not available in that time, or if
-     *     {@link AcquireOptions#maxHold} elapsed before it arrived
+     * @return the grant, or empty if the lock was not available in that time, or if {@link
+     *     AcquireOptions#maxHold} elapsed before it arrived
      */
     Optional<LockGrant> tryAcquire(Duration maxWait, AcquireOptions options);
 
@@ -470,11 +469,11 @@ public interface DistributedLock extends Lock {
      * stages run on the client's callback executor or, once the future is complete, on the thread
      * that adds them.
      *
-     * <p>Once the lock is granted, only the code that receives the grant can release it. If a stage
-     * is cancelled or completed after the grant but before its function has begun, the function
-     * never runs and the lock stays held. Where a function may have to wait for a thread, as in
-     * {@code thenComposeAsync(work, busyPool)}, limit the wait for the lock with {@link
-     * #tryAcquireAsync(Duration)}, and limit the work inside the function.
+     * <p>Once the lock is granted, the function that receives the grant must release it, even if
+     * its stage times out. If all stages end without calling their functions, as while {@code
+     * thenComposeAsync(work, busyPool)} waits for a thread, the client releases the lock, and the
+     * future counts as cancelled. It cannot watch the stages of other futures, as in {@code
+     * other.thenCompose(x -> acquireAsync())}; use {@link #runAsync(Function)} there.
      *
      * @return completes with the grant; fails as {@link #acquire()} does
      */
@@ -496,8 +495,8 @@ public interface DistributedLock extends Lock {
      *
      * @param maxWait how long to wait; zero or less means a single attempt without waiting in the
      *     queue
-     * @return completes with the grant, or empty if the lock or the cluster was not available in
-     *     that time; fails as {@link #tryAcquire(Duration)} does
+     * @return completes with the grant, or empty if the lock was not available in that time; fails
+     *     as {@link #tryAcquire(Duration)} does
      */
     default CompletableFuture<Optional<LockGrant>> tryAcquireAsync(Duration maxWait) {
         return tryAcquireAsync(maxWait, AcquireOptions.defaults());

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import io.raftlock.client.internal.base.ThreadBound;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -115,7 +117,7 @@ public interface DistributedSemaphore {
     @SuppressWarnings("try") // the resource is used only for its close()
     default void run(Runnable body) {
         Objects.requireNonNull(body, "body");
-        try (Unlocking unlocking = acquire()::release) {
+        try (Unlocking unlocking = useOnThisThread(acquire())) {
             body.run();
         }
     }
@@ -130,7 +132,7 @@ public interface DistributedSemaphore {
     @SuppressWarnings("try") // the resource is used only for its close()
     default <T extends @Nullable Object> T call(Callable<T> body) throws Exception {
         Objects.requireNonNull(body, "body");
-        try (Unlocking unlocking = acquire()::release) {
+        try (Unlocking unlocking = useOnThisThread(acquire())) {
             return body.call();
         }
     }
@@ -148,7 +150,7 @@ public interface DistributedSemaphore {
     @SuppressWarnings("try") // the resource is used only for its close()
     default void run(Duration maxWait, Runnable body) throws TimeoutException {
         Objects.requireNonNull(body, "body");
-        try (Unlocking unlocking = acquireWithin(maxWait)::release) {
+        try (Unlocking unlocking = useOnThisThread(acquireWithin(maxWait))) {
             body.run();
         }
     }
@@ -165,9 +167,14 @@ public interface DistributedSemaphore {
     default <T extends @Nullable Object> T call(Duration maxWait, Callable<T> body)
             throws Exception {
         Objects.requireNonNull(body, "body");
-        try (Unlocking unlocking = acquireWithin(maxWait)::release) {
+        try (Unlocking unlocking = useOnThisThread(acquireWithin(maxWait))) {
             return body.call();
         }
+    }
+
+    private static Unlocking useOnThisThread(LockGrant grant) {
+        ThreadBound.bindToThisThread(grant);
+        return grant::release;
     }
 
     private LockGrant acquireWithin(Duration timeout) throws TimeoutException {

@@ -134,9 +134,12 @@ public interface LockGrant extends AutoCloseable {
     CompletableFuture<Void> releaseAsync();
 
     /**
-     * Releases the lock as {@link #release} does, but logs a warning instead of throwing if it was
-     * already lost. Where that matters, check {@link #isHeld} or {@link #lost}, or call {@link
-     * #release} first.
+     * Releases the lock as {@link #release} does, but does not throw if the hold lasted until this
+     * call and the cluster merely fails to confirm the release. Does nothing if the grant was
+     * already released, closed or detached.
+     *
+     * @throws LockLostException if the hold had already ended, so that the work under it was not
+     *     protected to its end
      */
     @Override
     void close();

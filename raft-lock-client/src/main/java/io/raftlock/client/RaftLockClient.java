@@ -302,22 +302,24 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Closes the session, which releases all its locks, and stops the client's threads. Takes at
-     * most two seconds: if the cluster is not reached in that time, the locks become free when the
-     * session expires.
+     * Closes the client once its holders have finished, waiting for them for up to ten seconds.
      *
-     * <ul>
-     *   <li>Asynchronous releases ({@link AcquireOptions#asyncRelease}) and {@link
-     *       LockGrant#detach} calls in progress are confirmed first. A detach that is not confirmed
-     *       in time fails with {@link LockLostException}.
-     *   <li>Waiting calls, and all later ones, fail with {@link IllegalStateException}.
-     *   <li>Grants that are held are lost with {@link LossReason#CLIENT_CLOSED}. Use {@link
-     *       #close(Duration)} to wait for their release.
-     *   <li>Election candidates resign. Their listeners and tasks have one second to return before
-     *       other candidates can be elected. To wait longer, call {@link Candidate#resign} first.
-     * </ul>
+     * <ol>
+     *   <li>Election candidates resign. Waiting acquires, and all later ones, fail with {@link
+     *       IllegalStateException}.
+     *   <li>The call waits until no lock is in use. It does not wait for the locks of the calling
+     *       thread or of threads that have ended, or for grants that were garbage collected. Any
+     *       other grant that is open counts as in use.
+     *   <li>The session is closed, which frees the remaining locks. But if the time has run out,
+     *       the holders lose their locks with {@link LossReason#CLIENT_CLOSED}, and the session is
+     *       left to expire, so that they have time to stop before anybody else gets the locks.
+     * </ol>
      *
-     * <p>Not interruptible; the interrupt flag stays set. A second call does nothing.
+     * <p>The last step takes at most two seconds: if the cluster is not reached in that time, the
+     * locks become free when the session expires. Releases under way are confirmed first. A {@link
+     * LockGrant#detach} that is not confirmed in time fails with {@link LockLostException}.
+     *
+     * <p>Not interruptible; the interrupt flag stays set. Closing a closed client does nothing.
      */
     @Override
     public void close() {
@@ -325,27 +327,22 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Closes the client after its holders have finished. Waiting acquires, and all later ones, fail
-     * with {@link IllegalStateException} at once, and candidates resign. Locks that are held stay
-     * held until they are released or the time is up. Then the client is closed as by {@link
-     * #close()}, which other threads may call earlier.
+     * Closes the client as {@link #close()} does, but waits for holders, and for the confirmation
+     * of their releases, for the given time. The time also runs out if the thread is interrupted,
+     * whose interrupt flag stays set, or if another thread's call to close the client runs out of
+     * time.
      *
-     * <p>An interrupt ends the wait: the client is closed at once, and the interrupt flag stays
-     * set.
-     *
-     * @param timeout how long to wait for the holders
+     * @param timeout how long to wait for the holders. {@link Duration#ZERO} frees all locks at
+     *     once, even if somebody is still working under them. A negative time has already run out
      */
     public void close(Duration timeout) {
-        Objects.requireNonNull(timeout, "timeout");
-        core.shutdown().awaitHolders(timeout);
-        core.shutdown().close();
+        core.shutdown().close(Objects.requireNonNull(timeout, "timeout"));
     }
 
     /**
-     * Delays {@link #close(Duration)} until the given work completes, as a held lock would. {@link
-     * #takeUp} remains usable in the meantime. This is meant for work under a {@link DetachedHold},
-     * which needs this client to claim and release its lock at the end. {@link #close()} does not
-     * wait.
+     * Delays {@link #close()} until the given work completes, as a held lock would. {@link #takeUp}
+     * remains usable in the meantime. This is meant for work under a {@link DetachedHold}, which
+     * needs this client to claim and release its lock at the end.
      *
      * @param work completes, in any way, when it no longer needs this client
      */

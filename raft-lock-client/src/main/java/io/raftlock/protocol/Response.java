@@ -104,7 +104,13 @@ public sealed interface Response {
 
     record Released() implements Response {}
 
-    record Refused(ErrorCode code, String message) implements Response {}
+    record Refused(ErrorCode code, String message) implements Response {
+        /**
+         * How the message begins if a session is refused as {@link ErrorCode#BUSY} in a restore
+         * grace period.
+         */
+        public static final String RESTORED = "the cluster was restored";
+    }
 
     /**
      * As an answer: this node is not the leader. As a push: there is a new leader, or this node has

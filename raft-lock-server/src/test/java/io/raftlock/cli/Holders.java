@@ -100,6 +100,6 @@ final class Holders implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
-        clients.parallelStream().forEach(RaftLockClient::close);
+        clients.parallelStream().forEach(each -> each.close(Duration.ZERO));
     }
 }

@@ -17,6 +17,7 @@ import io.raftlock.server.format.Formats;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -262,7 +263,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public void closeClients() {
-        clients.forEach(RaftLockClient::close);
+        clients.forEach(each -> each.close(Duration.ZERO));
         clients.clear();
     }
 

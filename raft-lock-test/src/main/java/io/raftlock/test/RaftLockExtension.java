@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -188,7 +189,7 @@ final class RaftLockExtension
     private static void closeClients(ExtensionContext context) {
         Clients clients = store(context).remove(context.getUniqueId(), Clients.class);
         if (clients != null) {
-            clients.forEach(RaftLockClient::close);
+            clients.forEach(client -> client.close(Duration.ZERO));
         }
     }
 

@@ -3,6 +3,7 @@ package io.raftlock.test;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionState;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -123,7 +124,7 @@ public sealed class TestCluster implements AutoCloseable permits InMemoryCluster
         if (!isClosed) {
             isClosed = true;
             // Each may take two seconds if the cluster is stopped.
-            clients.parallelStream().forEach(RaftLockClient::close);
+            clients.parallelStream().forEach(client -> client.close(Duration.ZERO));
             node.close();
         }
     }

@@ -37,6 +37,6 @@ final class Clients implements AutoCloseable {
 
     @Override
     public void close() {
-        all.forEach(RaftLockClient::close);
+        all.forEach(each -> each.close(Duration.ZERO));
     }
 }

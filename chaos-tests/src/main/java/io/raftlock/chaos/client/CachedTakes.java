@@ -4,6 +4,7 @@ import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.LockGrant;
+import io.raftlock.client.LockLostException;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -100,6 +101,9 @@ final class CachedTakes extends ClientWorkload {
                     return;
                 }
             }
+        } catch (LockLostException lost) {
+            // The workload goes on with its next take.
+            return;
         } catch (RuntimeException e) {
             // Throws what no acquire may throw.
             CallOutcome unused = CallOutcome.ofAcquire(e);

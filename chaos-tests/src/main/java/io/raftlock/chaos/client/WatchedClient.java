@@ -79,6 +79,6 @@ final class WatchedClient implements SessionListener, AutoCloseable {
 
     @Override
     public void close() {
-        client.close();
+        client.close(Duration.ZERO);
     }
 }

@@ -147,7 +147,7 @@ public final class HoldingClients implements AutoCloseable {
     public void close() {
         closing = true;
         ExecutorService closers = Executors.newFixedThreadPool(CLOSING_THREADS);
-        clients.forEach(client -> closers.execute(client::close));
+        clients.forEach(client -> closers.execute(() -> client.close(Duration.ZERO)));
         closers.shutdown();
         try {
             if (!closers.awaitTermination(1, TimeUnit.MINUTES)) {

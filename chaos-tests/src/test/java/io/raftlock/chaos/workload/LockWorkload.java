@@ -76,7 +76,7 @@ public final class LockWorkload implements AutoCloseable {
     @Override
     public void close() {
         stopping = true;
-        clients.forEach(RaftLockClient::close);
+        clients.forEach(each -> each.close(Duration.ZERO));
     }
 
     boolean stopping() {

@@ -73,7 +73,7 @@ public final class SteadyCycles implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            client.close();
+            client.close(Duration.ZERO);
         }
     }
 }

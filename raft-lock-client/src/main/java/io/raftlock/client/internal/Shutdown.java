@@ -7,22 +7,40 @@ import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.calls.AcquireRouter;
+import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.hold.WatchedHolds;
 import io.raftlock.client.internal.locks.Elections;
+import io.raftlock.client.internal.locks.JvmExit;
+import io.raftlock.protocol.OneLine;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
- * Closes a client. Election candidates resign first, and lock holders may be given time to finish;
- * then the session is closed and the client's threads are stopped. For use by any thread.
+ * Closes a client. Election candidates resign first, and lock holders get time to finish; then the
+ * session is closed, or left to expire if they have not finished, and the client's threads are
+ * stopped. For use by any thread.
  */
 public final class Shutdown {
+    private static final ClientLog LOG = new ClientLog(Shutdown.class);
+
+    private static final long DEFAULT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** How many of the locks that are still in use the log names. */
+    private static final int MAX_NAMES = 100;
+
+    /** The time that closing may take after the wait for holders. */
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The share of the close timeout that the candidates' listeners may use. */
@@ -47,6 +65,12 @@ public final class Shutdown {
     /** The promises of the threads in {@link #awaitHolders}. */
     private final Queue<CallPromise<Boolean>> idleWaits = new ConcurrentLinkedQueue<>();
 
+    /**
+     * The threads that have called {@link #close}, and so cannot release their locks before it
+     * returns.
+     */
+    private final Set<Thread> closingThreads = ConcurrentHashMap.newKeySet();
+
     Shutdown(
             ClientContext context,
             AcquireRouter router,
@@ -59,26 +83,60 @@ public final class Shutdown {
         this.elections = elections;
     }
 
+    /** Closes the client after the default wait for holders, regardless of interrupts. */
+    public void close() {
+        awaitHolders(this::isIdle, DEFAULT_WAIT_NANOS, /* isInterruptible= */ false);
+        finish(hold -> hold.isInUse(this::isWorking));
+    }
+
     /**
-     * Refuses new acquires, and waits until nothing is held. Returns early on a timeout or an
-     * interrupt, or if another thread closes the client.
+     * Closes the client after the given wait for holders and the responses to their releases. Zero
+     * frees their locks at once.
      */
-    public void awaitHolders(Duration timeout) {
+    public void close(Duration timeout) {
+        if (timeout.isZero()) {
+            finish(hold -> false);
+        } else {
+            awaitHolders(
+                    () -> isIdle() && router.isSettled(),
+                    timeout.isNegative() ? 0 : Durations.nanos(timeout),
+                    /* isInterruptible= */ true);
+            finish(hold -> hold.isInUse(this::isWorking));
+        }
+    }
+
+    private boolean isIdle() {
+        return router.isIdle(this::isWorking);
+    }
+
+    private boolean isWorking(Thread holder) {
+        return !closingThreads.contains(holder) && !JvmExit.isCalledBy(holder);
+    }
+
+    /**
+     * Refuses new acquires, and waits until no lock is in use. Returns early on a timeout, or if
+     * another thread closes the client.
+     */
+    private void awaitHolders(
+            BooleanSupplier haveFinished, long timeoutNanos, boolean isInterruptible) {
         CallPromise<Boolean> idle = CallPromise.forThisThread(loop);
         idleWaits.add(idle);
         if (isClosing.get()) {
             return;
         }
-        long deadline = Durations.deadline(loop, Durations.nanos(timeout));
+        closingThreads.add(Thread.currentThread());
+        long deadline = Durations.deadline(loop, timeoutNanos);
         try {
             loop.execute(router::drain);
             boolean unused = elections.close();
-            startWait(idle, () -> poll(router::isIdle, idle));
+            startWait(idle, () -> poll(haveFinished, idle));
         } catch (RejectedExecutionException closed) {
             return;
         }
-        if (!loop.inLoop()) {
+        if (!loop.inLoop() && isInterruptible) {
             idle.awaitInterruptibly(loop, deadline);
+        } else if (!loop.inLoop()) {
+            idle.await(loop, deadline);
         }
         boolean unused = idle.giveUp();
     }
@@ -105,26 +163,28 @@ public final class Shutdown {
 
     /**
      * Cancels pending attempts to take over detached holds. Then waits for the cluster to confirm
-     * those cancellations, and any detaches and async releases in flight.
+     * those cancellations, and any detaches and releases in flight.
      */
     private void awaitConfirmations(long deadline) {
         CallPromise<Boolean> confirmation = CallPromise.forThisThread(loop);
         startWait(
                 confirmation,
-                () ->
-                        poll(
-                                () ->
-                                        router.settleReservations()
-                                                && router.keeper().asyncReleases().isEmpty(),
-                                confirmation));
+                () -> {
+                    router.refuseTakeUps();
+                    poll(router::isSettled, confirmation);
+                });
         if (!loop.inLoop()) {
             confirmation.await(loop, deadline);
         }
         boolean unused = confirmation.giveUp();
     }
 
-    /** Closes the client within two seconds. Subsequent calls have no effect. */
-    public void close() {
+    /**
+     * Closes the client within two seconds. Subsequent calls have no effect.
+     *
+     * @param mustNotFree selects the holds for whose sake the session is left to expire
+     */
+    private void finish(Predicate<Hold> mustNotFree) {
         if (!isClosing.compareAndSet(false, true)) {
             return;
         }
@@ -138,7 +198,7 @@ public final class Shutdown {
                 elections.awaitEnd(LISTENER_TIMEOUT_NANOS);
             }
             awaitConfirmations(deadline - SESSION_CLOSE_NANOS);
-            loop.execute(() -> router.close(() -> closed.complete(true)));
+            loop.execute(() -> closeSession(mustNotFree, closed));
             if (!loop.inLoop()) {
                 closed.await(loop, deadline);
             }
@@ -153,5 +213,24 @@ public final class Shutdown {
             context.callbacks().shutDown();
             ClientLog.flush(Math.min(LOG_FLUSH_NANOS, deadline - loop.nanoTime()));
         }
+    }
+
+    /** Must be called on the loop. */
+    private void closeSession(Predicate<Hold> mustNotFree, CallPromise<Boolean> closed) {
+        CompletableFuture<Void> acknowledgement = new CompletableFuture<>();
+        List<Hold> inUse = router.close(mustNotFree, () -> acknowledgement.complete(null));
+        if (!inUse.isEmpty()) {
+            LOG.warn(
+                    "the client was closed while these locks were in use: {}{}. Their holders have lost them, and others get them when the session expires; release locks sooner, or give close() more time",
+                    inUse.stream()
+                            .limit(MAX_NAMES)
+                            .map(hold -> '"' + OneLine.of(hold.label()) + '"')
+                            .collect(Collectors.joining(", ")),
+                    inUse.size() > MAX_NAMES
+                            ? " and %d more".formatted(inUse.size() - MAX_NAMES)
+                            : "");
+        }
+        // Only now, so that the warning is queued before the log is flushed.
+        acknowledgement.thenRun(() -> closed.complete(true));
     }
 }

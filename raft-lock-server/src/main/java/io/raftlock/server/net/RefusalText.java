@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Response;
 
 import java.util.List;
 
@@ -26,8 +27,8 @@ final class RefusalText {
 
     /** Explains that no session can be opened during the rest of the restore grace period. */
     static String inRestoreGracePeriod(long remainingMillis) {
-        return "the cluster was restored and grants no locks for another %d s, because earlier leases may not have expired yet"
-                .formatted((remainingMillis + 999) / 1000);
+        return "%s and grants no locks for another %d s, because earlier leases may not have expired yet"
+                .formatted(Response.Refused.RESTORED, (remainingMillis + 999) / 1000);
     }
 
     /** Describes a denied action, truncated to fit in a response. */

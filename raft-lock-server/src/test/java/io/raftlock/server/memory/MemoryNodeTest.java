@@ -53,7 +53,7 @@ class MemoryNodeTest {
 
     @AfterEach
     void close() {
-        clients.forEach(RaftLockClient::close);
+        clients.forEach(each -> each.close(Duration.ZERO));
         node.close();
     }
 

@@ -46,7 +46,7 @@ class StoredStateClientTest {
 
     @AfterEach
     void close() {
-        client.close();
+        client.close(Duration.ZERO);
         node.close();
     }
 

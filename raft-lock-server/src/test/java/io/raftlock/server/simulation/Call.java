@@ -232,13 +232,10 @@ final class Call {
         }
         if (failure instanceof ClusterUnavailableException) {
             boolean isOneTry = longest != null && longest.isZero();
-            require(
-                    refusesInOutage || failsIfUnavailable || isOneTry,
-                    "a wait ends with %s",
-                    failure);
+            require(refusesInOutage || longest != null, "a wait ends with %s", failure);
             if (longest == null) {
                 world.count(Feature.REFUSED_IN_OUTAGE);
-            } else if (!refusesInOutage && !isOneTry) {
+            } else if (failsIfUnavailable && !refusesInOutage && !isOneTry) {
                 world.count(Feature.FAILED_AS_UNAVAILABLE);
             }
         } else if (failure instanceof LockLostException) {

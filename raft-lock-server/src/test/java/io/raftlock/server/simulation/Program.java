@@ -137,11 +137,7 @@ final class Program {
 
     private void close(Duration patience) {
         long beganNanos = world.timeline.nowNanos();
-        if (patience.isZero()) {
-            client.close();
-        } else {
-            client.close(patience);
-        }
+        client.close(patience);
         checkOnTime(beganNanos, patience.plus(CLOSE_LIMIT), "a close");
         world.count(patience.isZero() ? Feature.CLOSE : Feature.GRACEFUL_CLOSE);
     }

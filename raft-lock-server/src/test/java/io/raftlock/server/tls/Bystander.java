@@ -8,6 +8,7 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,6 @@ public final class Bystander implements AutoCloseable {
     @Override
     public void close() {
         isStopping = true;
-        client.close();
+        client.close(Duration.ZERO);
     }
 }

@@ -71,7 +71,8 @@ class BlockingClientTest extends ThreadedClient {
         onLoop(cluster::killAll);
         long start = System.nanoTime();
         try (Stopwatch watch = new Stopwatch()) {
-            assertThat(lock.tryLock(500, TimeUnit.MILLISECONDS)).isFalse();
+            assertThatThrownBy(() -> lock.tryLock(500, TimeUnit.MILLISECONDS))
+                    .isInstanceOf(ClusterUnavailableException.class);
             assertThat(watch.elapsed()).isLessThan(Duration.ofSeconds(3));
         }
         assertThat(System.nanoTime() - start)
@@ -93,14 +94,14 @@ class BlockingClientTest extends ThreadedClient {
     // Closing.
 
     @Test
-    void closeReleasesAllAndFailsWhoWaits() throws Exception {
+    void closingAtOnceReleasesAllAndFailsWhoWaits() throws Exception {
         LockGrant grant = lock.acquire();
         CompletableFuture<LossReason> lost = grant.lost().toCompletableFuture();
         CompletableFuture<LockGrant> async = lock.acquireAsync();
         FutureTask<Boolean> waiting = inThread(() -> lock.tryLock(1, TimeUnit.DAYS));
         awaitOnLoop(() -> server.waiters("k") == 2);
         try (Stopwatch watch = new Stopwatch()) {
-            client.close();
+            client.close(Duration.ZERO);
             client.close();
             assertThat(watch.elapsed()).isLessThan(Duration.ofSeconds(1));
         }

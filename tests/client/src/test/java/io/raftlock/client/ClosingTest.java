@@ -98,24 +98,14 @@ class ClosingTest extends SimulatedClient {
     }
 
     @Test
-    void holdersLoseTheirLocksWhenTheTimeIsUp() throws Exception {
-        LockGrant held = grant();
-        FutureTask<Boolean> closing = startClosing(LONGEST);
-        loop.advance(LONGEST);
-        closer.tick();
-        closer.finish(closing);
-        assertThat(held.lost().toCompletableFuture())
-                .isCompletedWithValue(LossReason.CLIENT_CLOSED);
-        assertFree("after the time");
-    }
-
-    @Test
     void anInterruptEndsTheWait() throws Exception {
         LockGrant held = grant();
         FutureTask<Boolean> closing = startClosing(LONGEST);
         closer.interrupt();
         assertThat(closer.finish(closing)).as("the flag stays").isTrue();
         assertThat(held.isHeld()).isFalse();
+        loop.advance(PERIOD);
+        assertThat(server.isHeld("k")).as("held until the session expires").isTrue();
     }
 
     @Test

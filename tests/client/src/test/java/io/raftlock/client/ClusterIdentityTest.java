@@ -76,8 +76,12 @@ class ClusterIdentityTest extends SimulatedClient {
         CompletableFuture<Optional<LockGrant>> tried =
                 caller.lock("probe").tryAcquireAsync(TTL.multipliedBy(3));
         loop.advance(TTL.multipliedBy(4));
-        valueOf(tried).ifPresent(LockGrant::releaseAsync);
-        return valueOf(tried).isPresent();
+        if (tried.isCompletedExceptionally()) {
+            assertThat(failureOf(tried)).isInstanceOf(ClusterUnavailableException.class);
+            return false;
+        }
+        valueOf(tried).orElseThrow().releaseAsync();
+        return true;
     }
 
     @ParameterizedTest

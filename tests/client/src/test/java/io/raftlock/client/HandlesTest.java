@@ -5,21 +5,16 @@ import static io.raftlock.client.Failures.refusedWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-
 import io.raftlock.client.internal.bridge.Platform;
 import io.raftlock.client.internal.link.IoThreads;
 import io.raftlock.client.internal.link.NettyLoop;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-import java.time.Duration;
 import java.util.List;
 
 /** What the handles of all kinds of lock tell about themselves and their holders. */
 class HandlesTest extends ThreadedClient {
-    @RegisterExtension final CaughtLog log = new CaughtLog("calls.HeldGrant", Level.WARN);
 
     private static List<Object> handles(RaftLockClient of, String name) {
         return List.of(
@@ -85,16 +80,5 @@ class HandlesTest extends ThreadedClient {
         lock.lock();
         assertThatThrownBy(client.semaphore("k", 5)::availablePermits)
                 .satisfies(refusedWith(RefusalCode.WRONG_KIND));
-    }
-
-    @Test
-    void closingALostGrantWarnsOnce() throws Exception {
-        lock.acquire().close();
-        LockGrant grant = lock.acquire();
-        onLoop(() -> server.expire(client.sessionId().orElseThrow()));
-        awaitOnLoop(() -> grant.remaining().equals(Duration.ZERO));
-        grant.close();
-        grant.close();
-        assertThat(log.lines()).singleElement().asString().contains("\"k\" was lost");
     }
 }

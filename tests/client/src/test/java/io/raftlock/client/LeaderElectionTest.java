@@ -147,15 +147,28 @@ class LeaderElectionTest extends SimulatedClient {
                     first.leads = false;
                     throw new IllegalStateException("thrown by a test");
                 };
-        second.whenElected =
-                () -> {
-                    throw new IllegalStateException("thrown by a test");
-                };
         server.strangerUnlocks("k");
         run(Duration.ofMillis(200));
         assertThat(first.events).containsExactly("elected", "revoked");
         assertThat(second.events).containsExactly("elected");
         assertThat(second.campaign.isLeader()).isTrue();
+    }
+
+    @Test
+    void aCandidateWhoseOnElectedThrowsStepsDownAndDoesNotSpin() {
+        server.strangerLocks("k");
+        SimulatedCandidate broken = candidate();
+        List<Boolean> ledWhenRevoked = new ArrayList<>();
+        broken.whenElected =
+                () -> {
+                    throw new IllegalStateException("thrown by a test");
+                };
+        broken.whenRevoked = () -> ledWhenRevoked.add(broken.campaign.isLeader());
+        server.strangerUnlocks("k");
+        run(Duration.ofSeconds(20));
+        assertThat(ledWhenRevoked).as("terms in 20 s").hasSizeBetween(2, 12).containsOnly(false);
+        SimulatedCandidate standby = candidate();
+        assertThat(standby.campaign.isLeader()).isTrue();
     }
 
     /** Starts a candidate that leads for as long as the task runs. */

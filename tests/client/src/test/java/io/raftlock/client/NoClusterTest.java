@@ -32,7 +32,7 @@ class NoClusterTest extends SimulatedClient {
         CompletableFuture<Optional<LockGrant>> timed = lock.tryAcquireAsync(Duration.ofMillis(500));
         CompletableFuture<Optional<LockGrant>> once = lock.tryAcquireAsync(Duration.ZERO);
         loop.advance(Duration.ofMillis(500));
-        assertThat(valueOf(timed)).isEmpty();
+        assertThat(failureOf(timed)).isInstanceOf(ClusterUnavailableException.class);
         assertThat(once).isNotDone();
         loop.advance(Duration.ofMillis(4_500));
         assertThat(failureOf(once))
@@ -100,7 +100,9 @@ class NoClusterTest extends SimulatedClient {
 
     @Test
     void aTimedTryOfAThreadEndsInItsTimeWithNothing() throws Exception {
+        openSession();
         cluster.killAll();
+        loop.advance(ROUND_TRIP);
         assertEndsAfter(
                 Duration.ofMillis(500),
                 thread,
@@ -111,7 +113,7 @@ class NoClusterTest extends SimulatedClient {
                 thread,
                 () -> lock.tryAcquire(Duration.ofMillis(500)),
                 Optional.empty());
-        assertThat(cluster.count(Request.Acquire.class)).isZero();
+        assertThat(cluster.count(Request.Acquire.class)).isOne();
     }
 
     private <T> void assertEndsAfter(Duration time, Caller thread, Callable<T> call, T result)

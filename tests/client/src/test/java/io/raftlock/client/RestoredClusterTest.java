@@ -51,7 +51,9 @@ class RestoredClusterTest extends SimulatedClient {
         CompletableFuture<Optional<LockGrant>> timed = lock.tryAcquireAsync(Duration.ofSeconds(1));
         CompletableFuture<Optional<LockGrant>> once = lock.tryAcquireAsync(Duration.ZERO);
         loop.advance(Duration.ofSeconds(1));
-        assertThat(valueOf(timed)).isEmpty();
+        assertThat(failureOf(timed))
+                .isInstanceOf(ClusterUnavailableException.class)
+                .hasMessageContaining(IN_GRACE_PERIOD);
         loop.advance(Duration.ofSeconds(4));
         assertThat(failureOf(once))
                 .isInstanceOf(ClusterUnavailableException.class)

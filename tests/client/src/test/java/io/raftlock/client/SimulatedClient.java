@@ -78,9 +78,9 @@ abstract class SimulatedClient {
         return builder.build(TestPlatform.of(loop, cluster, seed));
     }
 
-    /** Closes a client as a thread of its own does, while time goes on. */
+    /** Closes a client without waiting for its holders, while time goes on. */
     void close(RaftLockClient closed) {
-        loop.execute(closed::close);
+        loop.execute(() -> closed.close(Duration.ZERO));
         loop.advance(ROUND_TRIP);
     }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.FutureTask;
@@ -64,7 +65,7 @@ abstract class SocketCluster {
 
     @AfterEach
     void stop() throws Exception {
-        client.close();
+        client.close(Duration.ZERO);
         listener.close().sync();
         serverLoop.shutDown();
         assertThat(cluster.violations).isEmpty();

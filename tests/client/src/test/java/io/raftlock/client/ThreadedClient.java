@@ -8,6 +8,7 @@ import io.raftlock.client.internal.link.NettyLoop;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -38,7 +39,7 @@ abstract class ThreadedClient {
 
     @AfterEach
     void keptTheProtocol() throws Exception {
-        client.close();
+        client.close(Duration.ZERO);
         // Its thread has ended with the client, and what it did happened before.
         assertThat(cluster.violations).isEmpty();
     }

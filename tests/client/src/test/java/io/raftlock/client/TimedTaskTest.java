@@ -46,7 +46,6 @@ class TimedTaskTest extends ThreadedClient {
                 .isInstanceOf(ClusterUnavailableException.class);
         assertThatThrownBy(() -> lock.tryAcquireAsync(SHORT, FAILING).get())
                 .hasCauseInstanceOf(ClusterUnavailableException.class);
-        assertThat(lock.tryLock(SHORT)).isFalse();
     }
 
     @Test

@@ -158,7 +158,7 @@ class TracingTest extends ThreadedClient {
         awaitOnLoop(() -> waits.size() == 4);
         assertThatThrownBy(client.readWriteLock("k").readLock()::lock)
                 .isInstanceOf(LockRefusedException.class);
-        client.close();
+        client.close(Duration.ZERO);
         assertThatThrownBy(lock.acquireAsync()::get)
                 .hasCauseInstanceOf(IllegalStateException.class);
 

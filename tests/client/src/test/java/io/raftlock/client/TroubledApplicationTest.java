@@ -38,7 +38,7 @@ class TroubledApplicationTest extends SocketCluster {
     @AfterEach
     void unblock() {
         testEnded.complete(null);
-        troubled.close();
+        troubled.close(Duration.ZERO);
         transport.shutDown();
     }
 

@@ -138,7 +138,7 @@ class UsersCodeTest extends ThreadedClient {
                                 });
         onLoop(cluster::letRequestsGo);
         both.get(Patience.SECONDS, TimeUnit.SECONDS);
-        other.close();
+        other.close(Duration.ZERO);
         only.shutdown();
     }
 
@@ -158,7 +158,7 @@ class UsersCodeTest extends ThreadedClient {
             }
         }
         assertThat(unblock.getCount()).as("they block still").isEqualTo(1);
-        other.close();
+        other.close(Duration.ZERO);
     }
 
     @Test

@@ -1,11 +1,13 @@
 package io.raftlock.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.baomidou.lock.LockInfo;
 import com.baomidou.lock.LockTemplate;
 import com.baomidou.lock.spring.boot.autoconfigure.Lock4jProperties;
 
+import io.raftlock.client.LockLostException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
 import io.raftlock.test.InMemoryCluster;
@@ -64,7 +66,8 @@ class Lock4jTest {
 
         cluster.advance(Duration.ofHours(1));
 
-        assertThat(template.releaseLock(expiring)).isFalse();
+        assertThatThrownBy(() -> template.releaseLock(expiring))
+                .isInstanceOf(LockLostException.class);
         assertThat(template.releaseLock(renewed)).isTrue();
     }
 }

@@ -42,11 +42,7 @@ class RaftLockExecutor extends AbstractLockExecutor<DistributedLock> {
 
     @Override
     public boolean releaseLock(String key, String value, DistributedLock lock) {
-        try {
-            lock.unlock();
-            return true;
-        } catch (IllegalMonitorStateException lost) {
-            return false;
-        }
+        lock.unlock(); // throws if the lock was lost; lock4j would only log a false
+        return true;
     }
 }

@@ -164,7 +164,8 @@ final class Destruction {
         runningCalls.close(RunningCalls.ALL_BEANS, timeout);
         long deadlineNanos = System.nanoTime() + remainingOrLastChance().toNanos();
         for (RaftLockClient client : clients) {
-            client.close(Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())));
+            // Not zero, which would free locks that are in use.
+            client.close(Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
         }
         if (System.nanoTime() - deadlineNanos >= 0) {
             LOG.warn(

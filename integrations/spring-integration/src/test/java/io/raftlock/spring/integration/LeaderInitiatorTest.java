@@ -61,6 +61,8 @@ class LeaderInitiatorTest {
                     RaftLockClient.builder()
                             .endpoints(cluster.endpoints())
                             .sessionTtl(Duration.ofSeconds(2))
+                            // The initiators' timed acquires then throw during the outage.
+                            .requestTimeout(HEARTBEAT)
                             .build();
             client.addSessionListener(
                     new SessionListener() {

@@ -123,8 +123,12 @@ class RegistryContractTest {
     @Test
     void anOutageCanBeReportedAsSpringDoes() throws InterruptedException {
         cluster.stop();
-        assertThat(new RaftLockRegistry(client).obtain("k").tryLock(50, TimeUnit.MILLISECONDS))
-                .isFalse();
+        assertThatThrownBy(
+                        () ->
+                                new RaftLockRegistry(client)
+                                        .obtain("k")
+                                        .tryLock(50, TimeUnit.MILLISECONDS))
+                .isInstanceOf(ClusterUnavailableException.class);
         registry.setTranslateExceptions(true);
         assertThatThrownBy(() -> registry.obtain("k").tryLock(50, TimeUnit.MILLISECONDS))
                 .isInstanceOf(CannotAcquireLockException.class)

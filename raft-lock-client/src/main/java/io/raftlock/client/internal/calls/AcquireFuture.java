@@ -2,6 +2,7 @@ package io.raftlock.client.internal.calls;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -17,13 +18,10 @@ import java.util.concurrent.TimeoutException;
  * task called the <i>completer</i>. Relying on a callback thread could deadlock, because all
  * callback threads may be blocked on such futures.
  */
-final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+final class AcquireFuture<T extends @Nullable Object> extends GrantStage<T> {
     /** A no-op completer for derived stages, which a blocked thread must not complete itself. */
     private static final CompletableFuture<Runnable> NO_COMPLETER =
             CompletableFuture.completedFuture(AcquireFuture::doNothing);
-
-    /** The number of dependents that the client itself adds to observe completion. */
-    private static final int INTERNAL_DEPENDENTS = 1;
 
     /** The acquire's own future if this is a derived stage, and otherwise null. */
     private final @Nullable AcquireFuture<?> rootFuture;
@@ -42,6 +40,15 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
             @Nullable AcquireFuture<?> rootFuture, CompletableFuture<Runnable> completer) {
         this.rootFuture = rootFuture;
         this.completer = completer;
+        if (rootFuture == null) {
+            carry(new GrantDelivery(this));
+        }
+    }
+
+    /** Completes the acquire's own future with a grant. Returns false if it was already done. */
+    boolean deliver(T value, HeldGrant grant) {
+        Objects.requireNonNull(delivery()).arrived(grant, userDependents());
+        return complete(value);
     }
 
     /**
@@ -55,6 +62,7 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
 
     @Override
     public T join() {
+        claim();
         if (!isDone()) {
             completeIfNoUserDependents(completer.join());
         }
@@ -63,6 +71,7 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
+        claim();
         if (!isDone()) {
             completeIfNoUserDependents(completer.get());
         }
@@ -72,6 +81,7 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
     @Override
     public T get(long timeout, TimeUnit unit)
             throws InterruptedException, ExecutionException, TimeoutException {
+        claim();
         long start = System.nanoTime();
         if (!isDone()) {
             completeIfNoUserDependents(completer.get(timeout, unit));
@@ -88,13 +98,14 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
      * executor, not on a thread that is waiting for something else.
      */
     private void completeIfNoUserDependents(Runnable task) {
-        if (getNumberOfDependents() <= INTERNAL_DEPENDENTS) {
+        if (userDependents() <= 0) {
             task.run();
         }
     }
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
+        claim();
         return new AcquireFuture<>(rootFuture == null ? this : rootFuture, NO_COMPLETER);
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Routes each acquire to the cache, the session or {@link LocalHolds}, or fails it because of an
@@ -238,35 +239,60 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     }
 
     /**
-     * Keeps reservations (detached holds) from being released when the session closes. Refuses all
-     * further acquires, and cancels those that are taking over a detached hold, so that the hold
-     * stays detached. Detaches in flight must also finish before the session closes.
-     *
-     * @return true once the cluster has answered all of these cancellations and detaches
+     * Refuses all further acquires, and cancels those that are taking over a detached hold, so that
+     * the hold stays detached when the session closes.
      */
-    public boolean settleReservations() {
+    public void refuseTakeUps() {
         stage = Stage.CLOSING;
         ClientSession currentSession = keeper.session();
-        if (currentSession == null) {
-            return true;
+        if (currentSession != null) {
+            currentSession.cancelTakeUps();
         }
-        currentSession.cancelTakeUps();
-        boolean awaitsCancelOrDetach = currentSession.isReserving();
-        return !awaitsCancelOrDetach;
     }
 
-    /** Whether nothing is held and no release or command is under way. */
-    public boolean isIdle() {
+    /**
+     * Whether nobody works under a lock. Requires {@link #drain}.
+     *
+     * @param isWorking tests the thread of a holder
+     */
+    public boolean isIdle(Predicate<Thread> isWorking) {
+        return unfinishedWork.get() == 0 && holds().noneMatch(hold -> hold.isInUse(isWorking));
+    }
+
+    /**
+     * Whether the cluster has answered all releases, detaches, commands and cancels of take-ups.
+     */
+    public boolean isSettled() {
         ClientSession currentSession = keeper.session();
-        return unfinishedWork.get() == 0
-                && localHolds.isIdle()
-                && (currentSession == null || currentSession.isIdle());
+        // A hold that was released is still listed if its release has not reached the loop yet.
+        return holds().noneMatch(Hold::wasReleased)
+                && keeper.asyncReleases().isEmpty()
+                && (currentSession == null || !currentSession.isSettling());
     }
 
-    /** Ends all holds and the session; see {@link SessionKeeper#close}. */
-    public void close(Runnable onClosed) {
+    private Stream<Hold> holds() {
+        ClientSession currentSession = keeper.session();
+        return Stream.concat(
+                localHolds.holds().stream(),
+                currentSession == null ? Stream.empty() : currentSession.holds().stream());
+    }
+
+    /**
+     * Ends all holds and the session; see {@link SessionKeeper#close}.
+     *
+     * @param mustNotFree tests a hold that has just ended
+     * @return the holds that passed this test
+     */
+    public List<Hold> close(Predicate<Hold> mustNotFree, Runnable onClosed) {
         stage = Stage.CLOSING;
+        List<Hold> holds = holds().toList();
         localHolds.close();
-        keeper.close(onClosed);
+        keeper.close(
+                session ->
+                        holds.stream()
+                                .anyMatch(
+                                        hold -> hold.lender() == session && mustNotFree.test(hold)),
+                onClosed);
+        return holds.stream().filter(mustNotFree).toList();
     }
 }

@@ -4,6 +4,7 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.SessionExpiredException;
 import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.ClientMetrics;
@@ -65,13 +66,18 @@ final class AcquireSubmitter {
     }
 
     /**
-     * Applies the option {@code failIfUnavailable}, if the call has it. A timeout then fails the
-     * call with an exception, unless another owner is known to hold the lock.
+     * Returns the rule for a timed acquire. Its timeout is a failure in an outage, or if it had no
+     * response within the request timeout. With {@code failIfUnavailable}, it is one unless another
+     * owner is known to hold the lock.
      */
-    void failOnOutageIfRequested(AcquireCall call, long timeoutNanos) {
-        if (call.options().failsIfUnavailable) {
-            call.failIfUnavailable(() -> context.unavailable(Duration.ofNanos(timeoutNanos)));
-        }
+    AcquireCall.OutageRule outageRule(AcquireSpec spec, long timeoutNanos) {
+        boolean isLongWait = timeoutNanos >= Durations.nanos(context.settings().requestTimeout());
+        return (isAnswered, isKnownToBeTaken) ->
+                router.keeper().isInOutage()
+                                || (isLongWait && !isAnswered)
+                                || (spec.options().failsIfUnavailable && !isKnownToBeTaken)
+                        ? () -> context.unavailable(Duration.ofNanos(timeoutNanos))
+                        : null;
     }
 
     long longestGraceNanos() {
@@ -138,6 +144,7 @@ final class AcquireSubmitter {
      */
     static Optional<Hold> liveHoldOf(CallPromise<Optional<Hold>> promise) {
         Optional<Hold> hold = promise.get();
+        hold.ifPresent(Hold::claim);
         LossReason lossReason = hold.map(Hold::lossReason).orElse(null);
         if (hold.isEmpty() || lossReason == null) {
             return hold;

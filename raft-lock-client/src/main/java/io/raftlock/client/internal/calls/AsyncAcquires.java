@@ -10,6 +10,7 @@ import io.raftlock.client.internal.bridge.ClientTracing;
 import io.raftlock.client.internal.hold.AcquireSpec;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.client.internal.request.AcquireCall.OutageRule;
 import io.raftlock.client.internal.request.AcquireCall.WaitMode;
 
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ public final class AsyncAcquires {
                                         () ->
                                                 AcquireSubmitter.expiredBeforeDelivery(
                                                         spec.lock().name())));
-        call.start(spec, WaitMode.UNLIMITED, null);
+        call.start(spec, WaitMode.UNLIMITED, null, OutageRule.NEVER);
         return future;
     }
 
@@ -54,18 +55,16 @@ public final class AsyncAcquires {
             call.start(
                     spec,
                     submitter.waitModeFor(timeoutNanos),
-                    new AcquireCall.Timeout(Durations.deadline(loop, timeoutNanos), null));
+                    new AcquireCall.Timeout(Durations.deadline(loop, timeoutNanos), null),
+                    submitter.outageRule(spec, timeoutNanos));
         } else {
             call.start(
                     spec,
                     WaitMode.NONE,
-                    new AcquireCall.Timeout(context.requestDeadline(), context::unavailable));
+                    new AcquireCall.Timeout(context.requestDeadline(), context::unavailable),
+                    OutageRule.NEVER);
         }
         return future;
-    }
-
-    private static void releaseUnwanted(LockGrant grant) {
-        grant.releaseAsync();
     }
 
     /**
@@ -90,16 +89,17 @@ public final class AsyncAcquires {
             this.toResult = toResult;
         }
 
-        void start(AcquireSpec spec, WaitMode waitMode, AcquireCall.@Nullable Timeout timeout) {
+        void start(
+                AcquireSpec spec,
+                WaitMode waitMode,
+                AcquireCall.@Nullable Timeout timeout,
+                OutageRule outageRule) {
             span = context.settings().tracing().startWait(spec.lock());
             AcquireCall call = submitter.newCall(spec, waitMode, promise, timeout);
-            if (timeout != null) {
-                submitter.failOnOutageIfRequested(
-                        call, Math.max(0, timeout.deadlineNanos() - loop.nanoTime()));
-            }
+            call.setOutageRule(outageRule);
             // Also runs when the user completes the future, by cancel() or otherwise.
-            future.whenComplete(
-                    (result, failure) -> {
+            future.whenDone(
+                    () -> {
                         submitter.giveUp(call, ClientMetrics.Outcome.CANCELLED);
                         span.end(ClientMetrics.Outcome.CANCELLED);
                     });
@@ -122,11 +122,13 @@ public final class AsyncAcquires {
             if (!isCompleted.compareAndSet(false, true)) {
                 return;
             }
-            Optional<LockGrant> grant;
+            Optional<HeldGrant> grant;
             T value;
             try {
-                grant = AcquireSubmitter.liveHoldOf(promise).map(HeldGrant.factory(holds));
-                value = toResult.apply(grant);
+                grant =
+                        AcquireSubmitter.liveHoldOf(promise)
+                                .map(hold -> new HeldGrant(hold, holds));
+                value = toResult.apply(grant.map(LockGrant.class::cast));
             } catch (RuntimeException failure) {
                 fail(failure);
                 return;
@@ -142,9 +144,11 @@ public final class AsyncAcquires {
                 future.complete(value);
             } else if (!submitter
                     .nesting()
-                    .runNestedIn(promise.get().orElseThrow(), () -> future.complete(value))) {
+                    .runNestedIn(
+                            promise.get().orElseThrow(),
+                            () -> future.deliver(value, grant.get()))) {
                 // The user completed or cancelled the future first, so nobody gets the grant.
-                releaseUnwanted(grant.get());
+                grant.get().discard();
             }
         }
     }

@@ -11,9 +11,9 @@ import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.client.internal.request.AcquireCall.WaitMode;
 
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 
 /** Runs acquires that block their callers until there is a result. For use by any thread. */
 public final class BlockingAcquires {
@@ -96,7 +96,8 @@ public final class BlockingAcquires {
                         submitter.waitModeFor(timeoutNanos),
                         CallPromise.forThisThread(loop),
                         null);
-        submitter.failOnOutageIfRequested(call, timeoutNanos);
+        AcquireCall.OutageRule outageRule = submitter.outageRule(spec, timeoutNanos);
+        call.setOutageRule(outageRule);
 
         submitter.submit(call);
         call.promise().awaitInterruptibly(loop, deadline);
@@ -113,8 +114,10 @@ public final class BlockingAcquires {
         if (isInterrupted) {
             throw new InterruptedException();
         }
-        if (spec.options().failsIfUnavailable) {
-            throw context.unavailable(Duration.ofNanos(timeoutNanos));
+        // The loop is stuck, so nothing is known about the lock.
+        Supplier<RuntimeException> failure = outageRule.failure(false, false);
+        if (failure != null) {
+            throw failure.get();
         }
         return Optional.empty();
     }

@@ -7,10 +7,12 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.OutcomeUnknownException;
 import io.raftlock.client.internal.base.ClientLog;
+import io.raftlock.client.internal.base.ThreadBound;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.hold.Holder;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.OneLine;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /** The {@link LockGrant} through which an application uses a hold. */
-public final class HeldGrant implements LockGrant {
+public final class HeldGrant implements LockGrant, ThreadBound {
     private static final ClientLog LOG = new ClientLog(HeldGrant.class);
 
     /** Preallocated, so that a release does not fail for lack of memory before it has begun. */
@@ -32,6 +34,7 @@ public final class HeldGrant implements LockGrant {
 
     private final Hold hold;
     private final HoldCalls calls;
+    private final Holder holder = Holder.of(this);
     private final ReentrantLock extendLock = new ReentrantLock();
     private final AtomicReference<@Nullable CompletableFuture<Void>> releaseResult =
             new AtomicReference<>();
@@ -39,7 +42,7 @@ public final class HeldGrant implements LockGrant {
     public HeldGrant(Hold hold, HoldCalls calls) {
         this.hold = hold;
         this.calls = calls;
-        hold.setHolder(Holder.of(this));
+        hold.setHolder(holder);
     }
 
     public static Function<Hold, LockGrant> factory(HoldCalls calls) {
@@ -158,9 +161,42 @@ public final class HeldGrant implements LockGrant {
     public void close() {
         try {
             release();
-        } catch (LockLostException | OutcomeUnknownException failure) {
-            LOG.warn("closing a grant: {}", failure.getMessage());
+        } catch (LockLostException lost) {
+            if (!isOnlyUnconfirmed(lost.reason())) {
+                throw lost;
+            }
+            warnUnconfirmed();
+        } catch (OutcomeUnknownException unknown) {
+            warnUnconfirmed();
         }
+    }
+
+    /**
+     * Whether the hold lasted until its release, and the client then stopped waiting for the
+     * confirmation. Any other reason comes from the cluster, which may have ended the hold earlier.
+     */
+    private boolean isOnlyUnconfirmed(LossReason reason) {
+        return hold.wasReleased()
+                && (reason == LossReason.LEASE_RAN_OUT || reason == LossReason.CLIENT_CLOSED);
+    }
+
+    private void warnUnconfirmed() {
+        LOG.warn(
+                "the cluster has not confirmed the release of the lock \"{}\"; it is freed at the latest when the session ends",
+                OneLine.of(lockName()));
+    }
+
+    /**
+     * Releases a grant that nobody has received. Anybody who still gets hold of it and releases it
+     * is told that it was lost.
+     */
+    void discard() {
+        calls.releaseAsync(hold);
+    }
+
+    @Override
+    public void setWorker(@Nullable Thread thread) {
+        holder.setWorker(thread);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.raftlock.protocol.LockName;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -86,8 +87,8 @@ final class LocalHolds implements Lender {
         waiters.remove(call);
     }
 
-    boolean isIdle() {
-        return holds.isEmpty();
+    Collection<Hold> holds() {
+        return holds.values();
     }
 
     /**

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /**
  * One hold of a lock by one owner, bound to the session that acquired it. Any thread may query it.
@@ -81,6 +82,9 @@ public final class Hold {
      * reported as lost or abandoned.
      */
     private volatile @Nullable Holder holder;
+
+    /** Whether a caller has received the hold and has not abandoned it. */
+    private volatile boolean isClaimed;
 
     /** The state of a hold. Once ended, it is never held again. */
     private sealed interface State {
@@ -251,6 +255,7 @@ public final class Hold {
      * Records that the holding thread has been told of the loss, and no longer relies on the hold.
      */
     public void markTold() {
+        isClaimed = false;
         holder = null;
     }
 
@@ -261,6 +266,28 @@ public final class Hold {
     public boolean isReliedOn() {
         Holder currentHolder = holder;
         return currentHolder != null && currentHolder.isThread() && !currentHolder.isGone();
+    }
+
+    /**
+     * Records that a caller is receiving the hold. The caller must check for a loss afterwards, and
+     * a client that closes ends the hold before it asks {@link #isInUse}, so one of them sees the
+     * other.
+     */
+    public void claim() {
+        isClaimed = true;
+    }
+
+    /**
+     * Whether somebody has received the hold, has not released it, and may still be working under
+     * it.
+     *
+     * @param isWorking tests the holder's thread, if that is known
+     */
+    public boolean isInUse(Predicate<Thread> isWorking) {
+        Holder currentHolder = holder;
+        return isClaimed
+                && !wasReleased()
+                && (currentHolder == null || currentHolder.mayBeWorking(isWorking));
     }
 
     public void setHolder(Holder newHolder) {
@@ -282,6 +309,7 @@ public final class Hold {
 
     private void warnAbandoned() {
         Holder formerHolder = holder;
+        isClaimed = false;
         holder = null;
         if (formerHolder != null) {
             LOG.warn(

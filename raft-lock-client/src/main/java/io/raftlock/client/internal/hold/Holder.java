@@ -5,6 +5,7 @@ import io.raftlock.client.LockGrant;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.ref.WeakReference;
+import java.util.function.Predicate;
 
 /**
  * The thread or the grant that can release a hold. The reference is weak, so that the client can
@@ -16,6 +17,9 @@ public final class Holder extends WeakReference<Object> {
 
     /** Identifies the thread in thread dumps, since virtual threads seldom have names. */
     private final long threadId;
+
+    /** The thread that works under a grant, if it is known. */
+    private volatile @Nullable Thread worker;
 
     private Holder(Object holder, @Nullable String threadName, long threadId) {
         super(holder);
@@ -30,6 +34,20 @@ public final class Holder extends WeakReference<Object> {
 
     public static Holder of(LockGrant grant) {
         return new Holder(grant, null, 0);
+    }
+
+    public void setWorker(@Nullable Thread thread) {
+        worker = thread;
+    }
+
+    /**
+     * Whether somebody may still be working under the hold.
+     *
+     * @param isWorking tests the holder's thread, if that is known
+     */
+    boolean mayBeWorking(Predicate<Thread> isWorking) {
+        Thread thread = isThread() ? (Thread) get() : worker;
+        return !isGone() && (thread == null || isWorking.test(thread));
     }
 
     boolean isThread() {

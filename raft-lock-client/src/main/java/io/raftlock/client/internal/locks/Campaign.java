@@ -77,12 +77,13 @@ final class Campaign implements Candidate, Runnable {
         try {
             long pauseNanos;
             HeldGrant grant = acquire();
+            grant.setWorker(Thread.currentThread());
             // Try-with-resources is avoided here. The body and close() may throw the same
             // preallocated OutOfMemoryError, and addSuppressed() rejects self-suppression.
             try {
                 pauseNanos = lead(grant);
             } finally {
-                grant.close();
+                release(grant);
             }
             pause(pauseNanos);
         } catch (CancellationException | SessionExpiredException | LockLostException lost) {
@@ -92,6 +93,15 @@ final class Campaign implements Candidate, Runnable {
                 LOG.warn("the campaign for \"{}\" failed; retrying in 1 s", lock.name(), failure);
                 pause(RETRY_DELAY_NANOS);
             }
+        }
+    }
+
+    private void release(HeldGrant grant) {
+        try {
+            grant.close();
+        } catch (LockLostException lost) {
+            // The end of the term has told the listener or the task.
+            LOG.warn("the leader of \"{}\" has lost its lock: {}", lock.name(), lost.reason());
         }
     }
 

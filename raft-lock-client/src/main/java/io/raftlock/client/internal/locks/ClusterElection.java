@@ -29,14 +29,14 @@ record ClusterElection(LockName lockName, ClusterLock lock, Queries queries, Ele
     public Candidate campaign(LeaderListener listener, AcquireOptions options) {
         Objects.requireNonNull(listener, "listener");
         Objects.requireNonNull(options, "options");
-        return elections.campaign(lock, options, new Role.ListenerRole(listener));
+        return elections.campaign(lock, options, Role.notifying(listener, elections.random()));
     }
 
     @Override
     public Candidate lead(LeaderTask task, AcquireOptions options) {
         Objects.requireNonNull(task, "task");
         Objects.requireNonNull(options, "options");
-        return elections.campaign(lock, options, new Role.TaskRole(task, elections.random()));
+        return elections.campaign(lock, options, Role.running(task, elections.random()));
     }
 
     @Override

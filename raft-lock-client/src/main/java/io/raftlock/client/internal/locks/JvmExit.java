@@ -4,6 +4,7 @@ import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.ClientThreads;
 import io.raftlock.client.internal.base.Loop;
 
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -11,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * Waits for user code without keeping the JVM from exiting. Code that calls {@link System#exit}
  * blocks until all shutdown hooks have ended, so a hook must not wait indefinitely for such code.
  */
-final class JvmExit {
+public final class JvmExit {
     private static final long SHUTDOWN_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -31,6 +32,16 @@ final class JvmExit {
         }
         done.await(loop, loop.nanoTime() + SHUTDOWN_WAIT_NANOS);
         return done.isSettled();
+    }
+
+    /** Whether the thread has called {@link System#exit}, from which it never returns. */
+    public static boolean isCalledBy(Thread thread) {
+        return isShuttingDown()
+                && Arrays.stream(thread.getStackTrace())
+                        .anyMatch(
+                                frame ->
+                                        frame.getClassName().equals(Runtime.class.getName())
+                                                && frame.getMethodName().equals("exit"));
     }
 
     /**

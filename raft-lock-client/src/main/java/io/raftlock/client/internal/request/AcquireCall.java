@@ -55,11 +55,8 @@ public final class AcquireCall extends NumberedRequest {
     private boolean triesFirst;
     private boolean isBehindLocalHold;
 
-    /**
-     * Creates the exception that was set with {@link #failIfUnavailable}. Set before the call is
-     * shared with other threads.
-     */
-    private @Nullable Supplier<RuntimeException> unavailableException;
+    /** Set before the call is shared with other threads. */
+    private OutageRule outageRule = OutageRule.NEVER;
 
     /** When the caller began to wait. Set before the call is shared with other threads. */
     private long waitStartNanos;
@@ -89,6 +86,23 @@ public final class AcquireCall extends NumberedRequest {
         private long endNanos() {
             return LocalDeadlines.earliestEnd(sinceNanos, recall.graceMillis());
         }
+    }
+
+    /**
+     * Decides whether a timeout means that the cluster is unavailable, and not that the lock is
+     * taken.
+     */
+    public interface OutageRule {
+        OutageRule NEVER = (isAnswered, isKnownToBeTaken) -> null;
+
+        /**
+         * Returns the failure of a call that has timed out, or null if it just ends without the
+         * lock.
+         *
+         * @param isAnswered whether the acquire has reached a queue
+         * @param isKnownToBeTaken whether it has, and a leader would have reported a grant since
+         */
+        @Nullable Supplier<RuntimeException> failure(boolean isAnswered, boolean isKnownToBeTaken);
     }
 
     /** How long to wait in the queue if the lock is taken. */
@@ -344,8 +358,8 @@ public final class AcquireCall extends NumberedRequest {
 
     private void endAfterTimeout() {
         Supplier<RuntimeException> failure = timeoutFailure();
-        if (failure == null && !isBehindLocalHold && !isKnownToBeTaken()) {
-            failure = unavailableException;
+        if (failure == null && !isBehindLocalHold) {
+            failure = outageRule.failure(stage != Stage.REQUESTED, isKnownToBeTaken());
         }
         if (failure == null ? complete(Optional.empty()) : fail(failure)) {
             onTimeout.run();
@@ -369,12 +383,8 @@ public final class AcquireCall extends NumberedRequest {
         return session != null && session.isBehindRelease(this);
     }
 
-    /**
-     * Makes the call fail with the given exception if it times out and the lock is not known to be
-     * held by another owner. Such a timeout may mean that the cluster is unavailable.
-     */
-    public void failIfUnavailable(Supplier<RuntimeException> exception) {
-        unavailableException = exception;
+    public void setOutageRule(OutageRule rule) {
+        outageRule = rule;
     }
 
     private @Nullable Supplier<RuntimeException> timeoutFailure() {

@@ -2,6 +2,7 @@ package io.raftlock.client.internal.request;
 
 import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
@@ -73,6 +74,15 @@ public final class ReleaseCall extends NumberedRequest {
             hold.countLoss(reason);
         }
         promise.fail(() -> hold.lostException(reason));
+    }
+
+    /** Fails the call because the client was closed before the cluster had responded. */
+    public void unconfirmed() {
+        if (isDetach()) {
+            lost(LossReason.CLIENT_CLOSED);
+        } else {
+            promise.fail(() -> Errors.releaseUnconfirmed(hold.name()));
+        }
     }
 
     @Override

@@ -250,12 +250,6 @@ public final class RequestSender {
                                 request instanceof ReleaseCall || request instanceof CommandCall);
     }
 
-    /** Whether a request to {@linkplain ReleaseCall detach a hold} has no answer yet. */
-    public boolean isDetaching() {
-        return pendingRequests()
-                .anyMatch(request -> request instanceof ReleaseCall call && call.isDetach());
-    }
-
     /** Returns the acquires whose cancels the cluster has not confirmed. */
     public Stream<AcquireCall> cancelling() {
         return pendingRequests()

@@ -22,6 +22,7 @@ import io.raftlock.protocol.SessionSecret;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -326,20 +327,17 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         }
     }
 
-    /**
-     * Whether a request that leaves a lock reserved is awaiting its response: a detach, or the
-     * cancel of a {@linkplain #cancelTakeUps take-up}.
-     */
-    public boolean isReserving() {
-        return sender.isDetaching() || sender.cancelling().anyMatch(AcquireCall::isTakeUp);
+    /** Returns the holds that are not cached. */
+    public Collection<Hold> holds() {
+        return holds.uncached();
     }
 
     /**
-     * Whether the session has no uncached holds, and awaits no response to a release, a command or
-     * a request that {@linkplain #isReserving leaves a lock reserved}.
+     * Whether a release, a detach, a command or the cancel of a {@linkplain #cancelTakeUps take-up}
+     * has no response yet.
      */
-    public boolean isIdle() {
-        return holds.isEmpty() && !sender.isSettling() && !isReserving();
+    public boolean isSettling() {
+        return sender.isSettling() || sender.cancelling().anyMatch(AcquireCall::isTakeUp);
     }
 
     @Override

@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 
 /**
  * Watches whether a leader serves the client, and reports a disconnection once the client has been
- * without one for longer than a failover takes. Owned by the loop.
+ * without one for longer than a failover takes. Owned by the loop; any thread may ask for the
+ * {@link #outageNanos length of an outage}.
  */
 final class ConnectionWatch {
     private final Loop loop;
@@ -20,7 +21,10 @@ final class ConnectionWatch {
     private final long toleranceNanos;
     private final Supplier<String> failureSummary;
     private Loop.Timer timer = Loop.Timer.NONE;
-    private boolean isServiceInterrupted;
+    private volatile boolean isServiceInterrupted;
+    private volatile long interruptedSinceNanos;
+
+    private volatile boolean wasEverServed;
     private boolean isProbing;
     private boolean isClosed;
 
@@ -45,10 +49,31 @@ final class ConnectionWatch {
 
     /** Records that no leader serves the client. */
     void serviceInterrupted() {
+        serviceInterruptedSince(loop.nanoTime());
+    }
+
+    /** Records that the node has been silent for as long as the client tolerates. */
+    void fellSilent() {
+        serviceInterruptedSince(loop.nanoTime() - toleranceNanos);
+    }
+
+    private void serviceInterruptedSince(long startNanos) {
         if (!isServiceInterrupted && !isClosed) {
+            interruptedSinceNanos = startNanos;
             isServiceInterrupted = true;
             timer = loop.schedule(this::reportDisconnected, toleranceNanos);
         }
+    }
+
+    /**
+     * Returns for how long no leader has served the client, or {@link Long#MAX_VALUE} if none ever
+     * has.
+     */
+    long outageNanos() {
+        if (!wasEverServed) {
+            return Long.MAX_VALUE;
+        }
+        return isServiceInterrupted ? loop.nanoTime() - interruptedSinceNanos : 0;
     }
 
     /**
@@ -83,6 +108,7 @@ final class ConnectionWatch {
         }
         timer.cancel();
         isServiceInterrupted = false;
+        wasEverServed = true;
         metrics.connected(true);
         if (events.isDisconnected()) {
             events.connected();
@@ -94,8 +120,8 @@ final class ConnectionWatch {
      * although a node may be connected.
      */
     void suspect(Duration remainingLease) {
+        fellSilent();
         timer.cancel();
-        isServiceInterrupted = true;
         reportDisconnected();
         events.suspect(remainingLease);
     }

@@ -1,9 +1,7 @@
 package io.raftlock.client.internal.session;
 
-import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.base.Backoff;
 import io.raftlock.client.internal.base.Loop;
-import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.link.LeaderLink;
 import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.protocol.ErrorCode;
@@ -74,7 +72,7 @@ final class SessionCloser {
             if (release.isDetach()) {
                 // A detach should leave the lock reserved, but closing the session frees the lock
                 // unless the detach arrives first. Success therefore cannot be reported.
-                release.lost(LossReason.CLIENT_CLOSED);
+                release.unconfirmed();
             } else {
                 releases.add(release);
             }
@@ -85,9 +83,7 @@ final class SessionCloser {
 
     /** Fails the unacknowledged releases, reporting that their outcome is unknown. */
     void abandon() {
-        for (ReleaseCall release : releases) {
-            release.promise().fail(() -> Errors.releaseUnconfirmed(release.hold().name()));
-        }
+        releases.forEach(ReleaseCall::unconfirmed);
     }
 
     private void finishIfAllClosed() {

@@ -18,6 +18,7 @@ import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -203,8 +204,8 @@ final class SessionHolds {
         return holds.values().stream().anyMatch(hold -> hold.names().contains(name));
     }
 
-    boolean isEmpty() {
-        return holds.isEmpty();
+    Collection<Hold> uncached() {
+        return holds.values();
     }
 
     /**

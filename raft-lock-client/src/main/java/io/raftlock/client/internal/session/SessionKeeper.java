@@ -3,6 +3,7 @@ package io.raftlock.client.internal.session;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.SessionState;
 import io.raftlock.client.internal.base.ClientLog;
+import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Keeps one session open while calls need one: opens it, attaches each new connection to it, sends
@@ -224,6 +226,16 @@ public final class SessionKeeper
     }
 
     /**
+     * Whether the client has been without a leader for too long to take that for an ordinary
+     * failover, or cannot open a session after a restore. Any thread.
+     */
+    public boolean isInOutage() {
+        return opener.isInRestoreGracePeriod()
+                || connectionWatch.outageNanos()
+                        >= Durations.nanos(context.settings().requestTimeout());
+    }
+
+    /**
      * Submits a command. This is allowed during a graceful close, because a holder's work may end
      * with a command.
      */
@@ -321,7 +333,7 @@ public final class SessionKeeper
     public void linkStalled(boolean isStalled) {
         ClientSession current = session;
         if (isStalled) {
-            connectionWatch.serviceInterrupted();
+            connectionWatch.fellSilent();
             if (current != null) {
                 owner.unserved();
             }
@@ -409,6 +421,7 @@ public final class SessionKeeper
 
     @Override
     public void expired(ClientSession current, Response.Refused refused) {
+        link.confirmLeader();
         owner.served();
         connectionWatch.serviceRestored();
         lost(current, LossReason.SESSION_EXPIRED, refused.message());
@@ -492,9 +505,12 @@ public final class SessionKeeper
     /**
      * Ends the session for good.
      *
-     * @param onClosed runs if and when the cluster acknowledges the close
+     * @param mustExpire decides, once the holders have been told, whether the session is left to
+     *     expire. Closing it would pass its locks on before they have stopped
+     * @param onClosed runs if and when the cluster acknowledges the close, or at once if there is
+     *     none
      */
-    public void close(Runnable onClosed) {
+    public void close(Predicate<ClientSession> mustExpire, Runnable onClosed) {
         closed = true;
 
         connectionWatch.close();
@@ -510,8 +526,12 @@ public final class SessionKeeper
             ClientSession.Leftovers leftovers =
                     current.end(LossReason.CLIENT_CLOSED, "", Errors::closed);
             leftovers.unsent().forEach(call -> call.fail(Errors::closed));
-            releases = leftovers.releases();
-            closer.close(current, /* hasLeaseRunOut= */ false);
+            if (mustExpire.test(current)) {
+                leftovers.releases().forEach(ReleaseCall::unconfirmed);
+            } else {
+                releases = leftovers.releases();
+                closer.close(current, /* hasLeaseRunOut= */ false);
+            }
         }
         closer.finish(releases, onClosed);
     }

@@ -28,6 +28,7 @@ final class SessionOpener {
     private final ClientMetadata metadata;
     private final Listener listener;
     private final Backoff backoff;
+    private volatile boolean isInRestoreGracePeriod;
 
     /** Receives the outcome of opening or attaching. */
     interface Listener {
@@ -56,6 +57,11 @@ final class SessionOpener {
         backoff = new Backoff(FIRST_RETRY_NANOS, LONGEST_RETRY_NANOS, 2, platform.random());
     }
 
+    /** Whether the cluster last refused a session because it was restored. Any thread. */
+    boolean isInRestoreGracePeriod() {
+        return isInRestoreGracePeriod;
+    }
+
     /** Opens the session or attaches to it. Requires a connected node. */
     void start(ClientSession session) {
         session.id().ifPresentOrElse(id -> attach(session, id), () -> open(session));
@@ -71,7 +77,11 @@ final class SessionOpener {
         if (session.endReason() != null) {
             return;
         }
+        if (response instanceof Response.Refused refused) {
+            isInRestoreGracePeriod = refused.message().startsWith(Response.Refused.RESTORED);
+        }
         if (response instanceof Response.SessionOpened opened) {
+            isInRestoreGracePeriod = false;
             long ttlNanos = TimeUnit.MILLISECONDS.toNanos(opened.ttlMillis());
             backoff.reset();
             session.opened(opened.session(), ttlNanos, sentNanos);
@@ -109,6 +119,7 @@ final class SessionOpener {
     private void retryLater(ClientSession session, Response response) {
         if (response instanceof Response.Refused refused) {
             link.refused(FailureText.of(refused));
+
         } else {
             // Neither success nor refusal: the node may be a leader that has lost its majority and
             // does not know it yet.
