@@ -20,7 +20,7 @@ final class Seller implements AutoCloseable {
     static final TableGuard GUARD = new TableGuard("sale_tokens");
 
     /** Far longer than any wait in the test, so that only the time limit can free the lock. */
-    private static final Duration SESSION_TTL = Duration.ofSeconds(120);
+    private static final Duration SESSION_TTL = Duration.ofMinutes(2);
 
     private static final Pattern STEP =
             Pattern.compile("getConnection|setAutoCommit|execute|commit|return");
