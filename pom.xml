@@ -583,7 +583,7 @@
           <forkCount>${test.forks}</forkCount>
           <groups>${test.tags}</groups>
           <systemPropertyVariables>
-            <raftlock.class-data>${test.class-data}</raftlock.class-data>
+            <test.class-data>${test.class-data}</test.class-data>
             <junit.jupiter.execution.timeout.default>${test.limit}</junit.jupiter.execution.timeout.default>
             <test.checkout>${maven.multiModuleProjectDirectory}</test.checkout>
             <test.effort>${test.effort}</test.effort>

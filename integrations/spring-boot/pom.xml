@@ -192,9 +192,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <systemPropertyVariables>
-            <raftlock.distribution>${project.basedir}/../../raft-lock-server/target</raftlock.distribution>
-          </systemPropertyVariables>
           <classpathDependencyExcludes>
             <!-- Of Spring Boot 4, and there to be compiled against. -->
             <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>

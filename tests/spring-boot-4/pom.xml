@@ -166,14 +166,6 @@
           </ignoredUsedUndeclaredDependencies>
         </configuration>
       </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <raftlock.distribution>${project.basedir}/../../raft-lock-server/target</raftlock.distribution>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
     </plugins>
     <testSourceDirectory>../../integrations/spring-boot/src/test/java</testSourceDirectory>
   </build>

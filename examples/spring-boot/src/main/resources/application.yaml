@@ -3,7 +3,6 @@ raft-lock:
   # Without a limit, an outage of the cluster would block every request thread.
   locked.max-wait: 5s
   # Refuses to start if a @Locked method would run without its lock, or a property is misspelled.
-  strict: true
 
 spring:
   application.name: accounts

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Reports the mistakes that stop the application if {@code raft-lock.strict} is set, and are
- * otherwise logged once. For use by any thread.
+ * Reports the mistakes that stop the application, or are logged once if {@code raft-lock.strict} is
+ * off. For use by any thread.
  */
 final class StartupErrors {
     static final String STRICT = "raft-lock.strict";
@@ -27,7 +27,7 @@ final class StartupErrors {
     }
 
     static boolean isStrict(Environment environment) {
-        return Binder.get(environment).bind(STRICT, Boolean.class).orElse(false);
+        return Binder.get(environment).bind(STRICT, Boolean.class).orElse(true);
     }
 
     /** Reports that the method can run without its lock, for a reason that completes "because". */
@@ -48,8 +48,7 @@ final class StartupErrors {
         }
         String problem = String.valueOf(mistake.getMessage());
         if (logged.add(problem)) {
-            LOG.error(
-                    "{}. {} Set {}=true to reject it instead.", problem, mistake.action(), STRICT);
+            LOG.error("{}. {}", problem, mistake.action());
         }
     }
 
@@ -58,7 +57,7 @@ final class StartupErrors {
             throw new StartupException(problem, remedy);
         }
         if (logged.add(problem)) {
-            LOG.error("{} {} Set {}=true to fail the startup instead.", problem, remedy, STRICT);
+            LOG.error("{} {}", problem, remedy);
         }
     }
 }

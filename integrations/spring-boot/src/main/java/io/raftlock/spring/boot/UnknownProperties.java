@@ -61,7 +61,7 @@ final class UnknownProperties implements BeanFactoryPostProcessor {
             throw new StartupException(
                     unknown.stream()
                             .map(name -> describe(name, "is not allowed"))
-                            .collect(Collectors.joining(" ", "With raft-lock.strict, ", "")),
+                            .collect(Collectors.joining(" ")),
                     "Correct the name, or remove the setting.");
         }
         unknown.forEach(this::report);

@@ -60,7 +60,7 @@ import java.util.stream.Stream;
 /** Whenever Spring calls a locked method, the method has its lock or the starter reports it. */
 @ExtendWith(OutputCaptureExtension.class)
 class BareCallsTest {
-    private static final String STRICT = "--raft-lock.strict=true";
+    private static final String LENIENT = "--raft-lock.strict=false";
     private static final String REPORT = "runs without its lock";
 
     /** For each call, whether it had its lock. */
@@ -90,7 +90,6 @@ class BareCallsTest {
     private static SpringApplicationBuilder builder(Class<?> bean) {
         return new SpringApplicationBuilder(bean)
                 .web(WebApplicationType.NONE)
-                .environment(Environments.withoutSystemProperties())
                 .properties(
                         TestNode.property(),
                         "spring.main.banner-mode=off",
@@ -323,7 +322,7 @@ class BareCallsTest {
     void aBareCallIsLoggedOnceWithItsRemedy(
             Class<?> bean, String method, String remedy, CapturedOutput output)
             throws InterruptedException {
-        try (ConfigurableApplicationContext context = start(bean)) {
+        try (ConfigurableApplicationContext context = start(bean, LENIENT)) {
             context.getBeanProvider(Plain.class).ifAvailable(Plain::work);
             if (InCycle.class.isAssignableFrom(bean)) {
                 assertThat(CALLS.poll(1, TimeUnit.MINUTES)).isFalse();
@@ -340,9 +339,8 @@ class BareCallsTest {
 
     @ParameterizedTest
     @MethodSource("bareCalls")
-    void aBareCallStopsAStrictApplicationBeforeItIsMade(
-            Class<?> bean, String method, String remedy) {
-        assertStops(() -> start(bean, STRICT), method, remedy);
+    void aBareCallStopsTheApplicationBeforeItIsMade(Class<?> bean, String method, String remedy) {
+        assertStops(() -> start(bean), method, remedy);
         assertThat(CALLS).isEmpty();
     }
 
@@ -356,18 +354,17 @@ class BareCallsTest {
 
     @Test
     void aLazyBeanIsCheckedAtStartup() {
-        assertStops(() -> start(LazilyConstructed.class, STRICT), "Constructed.work");
+        assertStops(() -> start(LazilyConstructed.class), "Constructed.work");
     }
 
     @Test
     void aDisabledStarterChecksToo() {
-        assertStops(() -> start(Constructed.class, STRICT, "--raft-lock.enabled=false"), REPORT);
+        assertStops(() -> start(Constructed.class, "--raft-lock.enabled=false"), REPORT);
     }
 
     @Test
     void aContextWithoutTheAutoConfigurationIsReported() {
-        assertStops(
-                () -> builder(Plain.class).run(STRICT), "Plain.work", "@ImportAutoConfiguration");
+        assertStops(() -> builder(Plain.class).run(), "Plain.work", "@ImportAutoConfiguration");
     }
 
     @Lazy
@@ -393,7 +390,6 @@ class BareCallsTest {
     private static AnnotationConfigApplicationContext childOf(
             ConfigurableApplicationContext parent, Class<?>... beans) {
         AnnotationConfigApplicationContext child = new AnnotationConfigApplicationContext();
-        child.setEnvironment(Environments.withoutSystemProperties());
         child.setParent(parent);
         child.register(beans);
         return child;
@@ -402,7 +398,7 @@ class BareCallsTest {
     @ParameterizedTest
     @ValueSource(classes = {Plain.class, LazyPlain.class, PrototypePlain.class, ScopedPlain.class})
     void soIsAChildContext(Class<?> bean) {
-        try (ConfigurableApplicationContext parent = start(Plain.class, STRICT);
+        try (ConfigurableApplicationContext parent = start(Plain.class);
                 AnnotationConfigApplicationContext child = childOf(parent, bean)) {
             assertStops(child::refresh, "Plain.work", "@ImportAutoConfiguration");
         }
@@ -410,7 +406,7 @@ class BareCallsTest {
 
     @Test
     void aLazyBeanOfAnUnknownClassIsReportedWhenItIsCreated() {
-        try (ConfigurableApplicationContext parent = start(Plain.class, STRICT);
+        try (ConfigurableApplicationContext parent = start(Plain.class);
                 AnnotationConfigApplicationContext child = childOf(parent, UnknownClass.class)) {
             child.refresh();
 
@@ -420,7 +416,7 @@ class BareCallsTest {
 
     @Test
     void aChildContextThatAppliesItsParentsAdviceIsNotReported() {
-        try (ConfigurableApplicationContext parent = start(Plain.class, STRICT);
+        try (ConfigurableApplicationContext parent = start(Plain.class);
                 AnnotationConfigApplicationContext child =
                         childOf(parent, Proxies.class, LazyPlain.class)) {
             child.refresh();
@@ -482,7 +478,7 @@ class BareCallsTest {
             })
     @SuppressWarnings("try") // the application runs by itself
     void otherCallsHaveTheirLock(Class<?> bean) throws InterruptedException {
-        try (ConfigurableApplicationContext context = start(bean, STRICT)) {
+        try (ConfigurableApplicationContext context = start(bean)) {
             assertThat(CALLS.poll(1, TimeUnit.MINUTES)).isTrue();
         }
         assertThat(CALLS).isEmpty();
@@ -498,7 +494,7 @@ class BareCallsTest {
 
     @Test
     void theRemedyForADestroyMethodHasItsLock() {
-        start(Closing.class, STRICT).close();
+        start(Closing.class).close();
 
         assertThat(CALLS).containsExactly(true);
     }
@@ -523,7 +519,7 @@ class BareCallsTest {
 
     @Test
     void scopedProxiesMocksAndMethodsThatSpringDoesNotCallAreAccepted() {
-        try (ConfigurableApplicationContext context = start(Harmless.class, STRICT)) {
+        try (ConfigurableApplicationContext context = start(Harmless.class)) {
             context.getBean("scoped", Plain.class).work();
         }
 

@@ -49,7 +49,6 @@ class BootVersionTest {
     private static void startAndStop(boolean isStrict) {
         new SpringApplicationBuilder(Orders.class)
                 .web(WebApplicationType.NONE)
-                .environment(Environments.withoutSystemProperties())
                 .run(
                         "--raft-lock.endpoints=127.0.0.1:" + new LoopbackPorts().next(),
                         "--raft-lock.strict=" + isStrict)

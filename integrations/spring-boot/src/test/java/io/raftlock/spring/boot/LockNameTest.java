@@ -176,6 +176,7 @@ class LockNameTest {
                 ClassUtils.getMethod(Methods.class, method, parameter),
                 template,
                 new DefaultListableBeanFactory(),
-                new StartupErrors(new MockEnvironment()));
+                new StartupErrors(
+                        new MockEnvironment().withProperty(StartupErrors.STRICT, "false")));
     }
 }

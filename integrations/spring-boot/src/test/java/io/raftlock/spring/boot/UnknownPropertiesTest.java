@@ -52,7 +52,9 @@ class UnknownPropertiesTest {
 
     private static List<String> check(Map<String, String> settings, CapturedOutput output) {
         int before = output.length();
-        new UnknownProperties(environment(settings))
+        Map<String, String> lenient = new HashMap<>(settings);
+        lenient.put(StartupErrors.STRICT, "false");
+        new UnknownProperties(environment(lenient))
                 .postProcessBeanFactory(new DefaultListableBeanFactory());
         return output.toString()
                 .substring(before)
@@ -62,20 +64,14 @@ class UnknownPropertiesTest {
     }
 
     @Test
-    void aStrictApplicationStopsWithAllUnknownNamesAndNoValue(CapturedOutput output) {
-        Map<String, String> settings =
-                Map.of(
-                        "RAFTLOCK_STRICT",
-                        "true",
-                        "raft-lock.tls.ca",
-                        VALUE,
-                        "RAFTLOCK_ENDPOINT",
-                        VALUE);
+    void theApplicationStopsWithAllUnknownNamesAndNoValue() {
+        UnknownProperties check =
+                new UnknownProperties(
+                        environment(Map.of("raft-lock.tls.ca", VALUE, "RAFTLOCK_ENDPOINT", VALUE)));
 
-        assertThatThrownBy(() -> check(settings, output))
+        assertThatThrownBy(() -> check.postProcessBeanFactory(new DefaultListableBeanFactory()))
                 .hasMessageContainingAll("raft-lock.tls.authority", "RAFTLOCK_ENDPOINTS")
                 .hasMessageNotContaining(VALUE);
-        assertThat(check(Map.of("raft-lock.strict", "true"), output)).isEmpty();
     }
 
     @ParameterizedTest
@@ -198,10 +194,11 @@ class UnknownPropertiesTest {
     }
 
     @Test
-    void theApplicationStartsAndTheErrorPrecedesTheClient(CapturedOutput output) {
+    void withoutStrictTheApplicationStartsAndTheErrorPrecedesTheClient(CapturedOutput output) {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(RaftLockAutoConfiguration.class))
                 .withPropertyValues("raft-lock.endpoints=127.0.0.1:1", "raft-lock.tls.ca=ca.pem")
+                .withPropertyValues("raft-lock.strict=false")
                 .withBean(
                         RaftLockClientBuilderCustomizer.class,
                         () -> builder -> assertThat(output).contains("sent unencrypted"))

@@ -20,7 +20,7 @@ import java.util.Set;
  * the class path does not begin with the node's jar, so it cannot hide a change or a planted bug.
  */
 public final class ClassData {
-    private static final String PROPERTY = "raftlock.class-data";
+    private static final String PROPERTY = "test.class-data";
     private static final String CLASS_LIST = "classes.txt";
     private static final Duration BOUND = Duration.ofMinutes(5);
 
