@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.examples.Seller.Answer;
 import io.raftlock.harness.cluster.ProcessCluster;
-import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LineProcess;
-import io.raftlock.harness.host.ProcessStat;
 import io.raftlock.harness.host.Programs;
 
 import org.junit.jupiter.api.AutoClose;
@@ -15,8 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -129,7 +125,7 @@ class FrozenSellerIT {
             recordAnswer(order, line);
             return false;
         }
-        Await.until("the other instance has stopped", BOUND, this::isOtherStopped);
+        Programs.pause(other.pid());
         long start = System.nanoTime();
         Answer answer;
         Duration delay;
@@ -140,18 +136,14 @@ class FrozenSellerIT {
         assertThat(delay).as(line).isLessThan(maxDelay);
 
         Programs.signal(other.pid(), "CONT");
+        other.writeLine("");
         recordAnswer(order, nextLine());
+        if (line.contains("sale_") || line.contains("the last check")) {
+            assertThat(answers.get(order)).as("overtaken when " + line).isNotEqualTo(Answer.SOLD);
+        }
         System.out.printf(
                 "resumed in %d ms, %s: %.70s%n", delay.toMillis(), answers.get(order), line);
         return true;
-    }
-
-    private boolean isOtherStopped() {
-        try {
-            return ProcessStat.of(other.pid()).isStopped();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
     }
 
     /** Skips the other instance's log. */

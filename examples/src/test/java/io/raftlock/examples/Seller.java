@@ -3,9 +3,9 @@ package io.raftlock.examples;
 import io.raftlock.client.OutcomeUnknownException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.guard.TableGuard;
-import io.raftlock.harness.host.Programs;
 
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -24,6 +24,9 @@ final class Seller implements AutoCloseable {
 
     private static final Pattern STEP =
             Pattern.compile("getConnection|setAutoCommit|execute|commit|return");
+
+    private static final BufferedReader INPUT =
+            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 
     enum Answer {
         SOLD,
@@ -47,10 +50,8 @@ final class Seller implements AutoCloseable {
      * answers. Step 0 follows the grant, and a negative step is none.
      */
     public static void main(String[] arguments) throws Exception {
-        BufferedReader input =
-                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try (Seller seller = new Seller(Database.valueOf(arguments[0]), arguments[1])) {
-            for (String line = input.readLine(); line != null; line = input.readLine()) {
+            for (String line = INPUT.readLine(); line != null; line = INPUT.readLine()) {
                 String[] words = line.split(" ", 2);
                 Tap tap = freezingAfter(Integer.parseInt(words[1]));
                 System.out.println("answer " + seller.sell(Integer.parseInt(words[0]), tap));
@@ -75,9 +76,10 @@ final class Seller implements AutoCloseable {
         };
     }
 
-    private static void freeze(String step) {
+    /** Waits for the test to stop this process, to resume it, and to send a line. */
+    private static void freeze(String step) throws IOException {
         System.out.println("frozen after " + step);
-        Programs.signal(ProcessHandle.current().pid(), "STOP");
+        INPUT.readLine();
     }
 
     Answer sell(int order, Tap tap) throws SQLException {
