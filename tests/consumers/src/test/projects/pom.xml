@@ -9,6 +9,7 @@
     <module>bom</module>
     <module>client</module>
     <module>client/netty-bom</module>
+    <module>client/oldest-netty</module>
     <module>embedded</module>
     <module>embedded-spring-boot</module>
     <module>libraries</module>

@@ -43,7 +43,6 @@ public final class TlsClient {
                 SslContextBuilder.forClient()
                         .sslProvider(SslProvider.JDK)
                         .protocols(PROTOCOL)
-                        .endpointIdentificationAlgorithm("HTTPS")
                         .trustManager(trust);
         if (identity != null) {
             builder.keyManager(identity.key(), identity.certificates());
@@ -109,12 +108,12 @@ public final class TlsClient {
         String name = serverNames.getOrDefault(host.toLowerCase(Locale.ROOT) + ":" + port, host);
         SslHandler handler = new TlsHandler(context.newEngine(allocator, name, port), executor);
         handler.setHandshakeTimeoutMillis(timeout.toMillis());
-        if (UnderscoreHosts.appliesTo(name)) {
-            // The JDK rejects host names with an underscore, so PeerTrust verifies them instead.
-            SSLParameters parameters = handler.engine().getSSLParameters();
-            parameters.setEndpointIdentificationAlgorithm("");
-            handler.engine().setSSLParameters(parameters);
-        }
+        // Set on the engine, because Netty's builder has no such option before 4.1.112. The JDK
+        // rejects host names with an underscore, so PeerTrust verifies them instead.
+        SSLParameters parameters = handler.engine().getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm(
+                UnderscoreHosts.appliesTo(name) ? "" : "HTTPS");
+        handler.engine().setSSLParameters(parameters);
         return handler;
     }
 }

@@ -9,6 +9,7 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.harness.host.ServerProcess;
+import io.raftlock.harness.host.SourceTree;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -110,6 +111,7 @@ class ConsumersIT {
     @CsvSource({
         "client, 4.1.",
         "client/netty-bom, 4.2.",
+        "client/oldest-netty, 4.1.56.",
         "libraries, 4.1.",
         "libraries/netty-bom, 4.2.",
         "server, 4.1."
@@ -120,6 +122,53 @@ class ConsumersIT {
                 .filteredOn(name -> name.startsWith("netty-"))
                 .isNotEmpty()
                 .allMatch(name -> name.contains(version));
+    }
+
+    @Test
+    void theClientLinksWithTheOldestNettyThatTheManualNames() throws IOException {
+        assertThat(Checkout.read(SourceTree.file("docs/develop/packaging.md")))
+                .contains("Netty 4.1.56");
+        List<Path> jars = new ArrayList<>(projects.jars("client/oldest-netty"));
+        // The client's optional dependencies, without which some of its classes cannot be
+        // inspected.
+        projects.jars("server").stream()
+                .filter(jar -> jar.getFileName().toString().startsWith("micrometer-"))
+                .forEach(jars::add);
+        assertThat(MemberReferences.missingFrom(jars, release.file("raft-lock-client", "jar")))
+                .noneMatch(member -> member.contains("netty"));
+    }
+
+    @Test
+    void tlsVerifiesHostNamesOnTheOldestAndTheNewestNetty() throws IOException {
+        Path folder = projects.folder("tls");
+        runInShell(
+                "raft-lock certs --out '%s' n1=127.0.0.1,right.example"
+                        .formatted(folder.resolve("certs")));
+        ServerProcess secureNode =
+                new ServerProcess(
+                        "the node with TLS",
+                        projects.java(
+                                "server",
+                                projects.jars("server"),
+                                CLI,
+                                "server",
+                                "--config",
+                                "node.yaml"),
+                        folder.resolve("node.log"));
+        programs.add(secureNode);
+        secureNode.start();
+        for (String project : List.of("client/oldest-netty", "client/netty-bom")) {
+            List<String> command =
+                    projects.java(
+                            "tls",
+                            projects.jars(project),
+                            folder.resolve("Main.java").toString(),
+                            folder.resolve("certs/ca.pem").toString());
+            assertThat(Programs.run(Projects.LONG, command, "", Map.of()).output())
+                    .as(project)
+                    .contains("its address: locked", "its name: locked", "not for wrong.example")
+                    .doesNotContain("another name: locked");
+        }
     }
 
     @Test
@@ -145,7 +194,7 @@ class ConsumersIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"client", "client/netty-bom"})
+    @ValueSource(strings = {"client", "client/netty-bom", "client/oldest-netty"})
     void aModuleThatRequiresTheClientRunsAndSeesNoInternals(String project) throws IOException {
         Programs.Result result =
                 Programs.run(Projects.LONG, projects.compileAsModule(project), "", Map.of());
