@@ -8,6 +8,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";
+import { uptime } from "node:os";
 import { basename } from "node:path";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -38,6 +39,7 @@ export class RaftLock {
   #ca;
   #node = 0;
   #session;
+  #requestId = 1;
   #holds = [];
   #expires = -Infinity;
   #ended = new AbortController();
@@ -63,11 +65,13 @@ export class RaftLock {
 
   /** Throws unless the lock can be relied on now. Unlike `signal`, this is right after a blocked event loop too. */
   check() {
-    if (performance.now() >= this.#expires) this.#end();
-    this.signal.throwIfAborted();
+    if (!this.#isHeld()) throw this.signal.reason;
   }
 
-  /** Waits for the lock, calls `work` with this object, and releases the lock. Returns what `work` returns. */
+  /**
+   * Waits for the lock, calls `work` with this object, and releases the lock. Returns what `work` returns, and throws
+   * what it throws. If `work` has returned but the lock was lost, throws a LockError.
+   */
   async run(work) {
     const opened = await this.#post("open-session", {
       client: basename(process.argv[1] ?? "node"),
@@ -76,6 +80,7 @@ export class RaftLock {
       secret: randomBytes(16).toString("hex"),
     });
     this.#session = opened.session;
+    let result, wasHeld;
     try {
       this.#keepAlive();
       const grant = await this.#acquire();
@@ -84,12 +89,37 @@ export class RaftLock {
       if (grant.recalled) this.#end();
       this.check();
       this.#watch();
-      return await work(this);
+      result = await work(this);
     } finally {
-      this.#end();
-      // If no node answers, the session expires.
-      await this.#post("close-session", { session: this.#session }).catch(() => {});
+      wasHeld = await this.#release();
     }
+    if (!wasHeld) throw this.signal.reason;
+    return result;
+  }
+
+  /** Returns false if the hold had already ended. If no node answers, the session expires. */
+  async #release() {
+    let wasHeld = this.#holds.length > 0 && this.#isHeld();
+    this.#end();
+    try {
+      if (wasHeld) await this.#post("release", { session: this.#session, requestId: this.#requestId + 1, hold: this.#holds[0] });
+    } catch (error) {
+      if (error.code === "UNREACHABLE") return true;
+      // After the lease, this may only mean that the release came late.
+      wasHeld = !["NOT_HOLDER", "SESSION_EXPIRED"].includes(error.code) || this.#now() >= this.#expires;
+    }
+    await this.#post("close-session", { session: this.#session }).catch(() => {});
+    return wasHeld;
+  }
+
+  #isHeld() {
+    if (this.#now() >= this.#expires) this.#end();
+    return !this.signal.aborted;
+  }
+
+  /** On Linux, `performance.now` stops while the machine sleeps. */
+  #now() {
+    return process.platform === "linux" ? 1000 * uptime() : performance.now();
   }
 
   #end() {
@@ -103,14 +133,15 @@ export class RaftLock {
 
   async #acquire() {
     const end = performance.now() + this.#waitMillis;
-    for (let requestId = 1; ; ) {
+    for (;;) {
+      const requestId = this.#requestId;
       const left = Math.max(0, Math.round(end - performance.now()));
       const keepPlace = left > RaftLock.POLL_MILLIS;
       const waitMillis = Math.min(left, RaftLock.POLL_MILLIS);
       try {
         return await this.#post("acquire", { session: this.#session, requestId, name: this.#name, waitMillis, keepPlace });
       } catch (error) {
-        if (error.code === "NOT_AVAILABLE" && keepPlace) requestId++; // The place is lost: queue again.
+        if (error.code === "NOT_AVAILABLE" && keepPlace) this.#requestId++; // The place is lost: queue again.
         else if (error.code !== "STILL_WAITING") throw error;
       }
     }
@@ -129,9 +160,8 @@ export class RaftLock {
 
   /** Has its own timer, so that no stuck request delays the news. */
   async #watch() {
-    while (await this.#pause(this.#expires - performance.now())) {
-      if (performance.now() >= this.#expires) this.#end();
-    }
+    // A timer does not count the machine's sleep.
+    while (this.#isHeld()) await this.#pause(Math.min(RaftLock.POLL_MILLIS, this.#expires - this.#now()));
   }
 
   /** Asks one node after the other, for up to a TTL, until one knows. */
@@ -139,7 +169,7 @@ export class RaftLock {
     const end = performance.now() + this.#ttlMillis;
     for (let node = this.#node; ; this.#node = node = (node + 1) % this.#urls.length) {
       const url = this.#urls[node];
-      const sent = performance.now();
+      const sent = this.#now();
       const { status, answer } = await this.#send(`${url}/v1/${operation}`, fields);
       if (status === 200) {
         if (operation === "acquire" || operation === "keep-alive") {

@@ -41,7 +41,9 @@ class RaftLock:
 
     Times are in seconds. If the lock can no longer be relied on, `on_lost` is
     called once, on another thread. Pass `token` to whatever the lock protects.
-    `credentials` are a user and its secret. `tls` says which CAs to trust.
+    If the lock was lost, the `with` raises LockError, unless its block has
+    raised an exception. `credentials` are a user and its secret. `tls` says
+    which CAs to trust.
     """
 
     # A wait keeps its place for 5 s: enough to get past one silent node.
@@ -63,6 +65,7 @@ class RaftLock:
         self._credentials, self._tls = credentials, tls
         self._node = 0
         self._session = ""
+        self._request_id = 1
         self._holds: list[str] = []
         self._expires = -math.inf
         self._closed = False
@@ -82,36 +85,68 @@ class RaftLock:
             self.check()
             threading.Thread(target=self._watch, daemon=True).start()
         except BaseException:
-            self.__exit__()
+            self._stop()
+            self._close_session()
             raise
         return self
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, failure: object = None, *_: object) -> None:
         """Releases the lock. If no node answers, the session expires."""
-        self._closed = True
-        self._ended.set()
-        with contextlib.suppress(LockError):
-            self._post("close-session", session=self._session)
+        if self._closed:
+            return
+        held = self._is_held()
+        self._stop()
+        try:
+            if held:
+                self._post("release", session=self._session,
+                           requestId=self._request_id + 1, hold=self._holds[0])
+        except LockError as error:
+            if error.code == "UNREACHABLE":
+                return
+            # After the lease, this may only mean that the release came late.
+            held = (error.code not in ("NOT_HOLDER", "SESSION_EXPIRED")
+                    or self._now() >= self._expires)
+        self._close_session()
+        if not held and failure is None:
+            raise LockError("LOST", "the lock is lost")
 
     def check(self) -> None:
         """Raises LockError unless the lock can be relied on now."""
-        if self._ended.is_set() or time.monotonic() >= self._expires:
-            self._ended.set()
+        if not self._is_held():
             raise LockError("LOST", "the lock is lost")
+
+    def _is_held(self) -> bool:
+        if self._now() >= self._expires:
+            self._ended.set()
+        return not self._ended.is_set()
+
+    @staticmethod
+    def _now() -> float:
+        """On Linux, `time.monotonic` stops while the machine sleeps."""
+        if sys.platform == "linux":
+            return time.clock_gettime(time.CLOCK_BOOTTIME)
+        return time.monotonic()
+
+    def _stop(self) -> None:
+        self._closed = True
+        self._ended.set()
+
+    def _close_session(self) -> None:
+        with contextlib.suppress(LockError):
+            self._post("close-session", session=self._session)
 
     def _acquire(self) -> dict[str, Any]:
         end = time.monotonic() + self._wait
-        request_id = 1
         while True:
             left = max(0, end - time.monotonic())
             try:
                 return self._post(
-                    "acquire", session=self._session, requestId=request_id,
-                    name=self._name, keepPlace=left > self.POLL,
+                    "acquire", session=self._session, name=self._name,
+                    requestId=self._request_id, keepPlace=left > self.POLL,
                     waitMillis=round(min(left, self.POLL) * 1000))
             except LockError as error:
                 if error.code == "NOT_AVAILABLE" and left > self.POLL:
-                    request_id += 1  # The place is lost: queue again.
+                    self._request_id += 1  # The place is lost: queue again.
                 elif error.code != "STILL_WAITING":
                     raise
 
@@ -129,9 +164,8 @@ class RaftLock:
 
     def _watch(self) -> None:
         """Has its own thread, so that no stuck request delays the news."""
-        while not self._ended.wait(self._expires - time.monotonic()):
-            with contextlib.suppress(LockError):
-                self.check()
+        while self._is_held():  # A wait does not count the machine's sleep.
+            self._ended.wait(min(self.POLL, self._expires - self._now()))
         if not self._closed:
             self._on_lost()
 
@@ -140,7 +174,7 @@ class RaftLock:
         end = time.monotonic() + self._ttl
         node = self._node
         while True:
-            url, sent = self._urls[node], time.monotonic()
+            url, sent = self._urls[node], self._now()
             try:
                 status, answer = self._send(f"{url}/v1/{operation}", fields)
                 if status < 500:

@@ -35,7 +35,7 @@ send() {
     } | curl -sS --globoff --max-time 30 -w '%{http_code}' --config -
 }
 
-# Prints the answer, or fails with the cluster's message. Repeats what is not settled.
+# Prints the answer, or fails with the cluster's message: with 2 if the hold or session has ended. Repeats what is not settled.
 post() {
     for _ in 1 2 3 4 5; do
         reply=$(send "$1" "$2") || reply=000
@@ -46,12 +46,25 @@ post() {
         sleep 1
     done
     printf %s "${reply%???}" | jq -r .message >&2
-    return 1
+    case $reply in
+        *NOT_HOLDER*409 | *410) return 2 ;;
+        *) return 1 ;;
+    esac
+}
+
+# Prints the time in seconds. Linux's uptime cannot be set, and counts the machine's sleep.
+now() {
+    cut -d . -f 1 /proc/uptime 2>/dev/null || date +%s
+}
+
+# Counted from the sending of the last keep-alive, with a margin for rounding and clock drift.
+is_lease_live() {
+    [ $(($(now) - renewed)) -lt 29 ]
 }
 
 opened=$(post open-session '{"client": "lock.sh", "ttlMillis": 30000}')
 session=$(printf %s "$opened" | jq .session)
-trap 'post close-session "{\"session\": $session}" >/dev/null' EXIT
+trap 'post close-session "{\"session\": $session}" >/dev/null 2>&1 || true' EXIT
 trap 'exit 1' INT TERM
 
 grant=$(post acquire "{\"session\": $session, \"requestId\": 1, \"name\": $name, \"waitMillis\": 20000}")
@@ -60,6 +73,7 @@ token=$(printf %s "$grant" | jq -r .token)
 
 # Each step has to be shorter than the TTL.
 for step in 1 2 3; do
+    renewed=$(now)
     alive=$(post keep-alive "{\"session\": $session, \"holds\": [$hold]}")
     if [ "$(printf %s "$alive" | jq '.held[0].recalled')" != false ]; then
         fail "the lock is lost"
@@ -68,4 +82,10 @@ for step in 1 2 3; do
     sleep 0.2
 done
 
-post release "{\"session\": $session, \"requestId\": 2, \"hold\": $hold}" >/dev/null
+is_lease_live || fail "the lock is lost"
+status=0
+post release "{\"session\": $session, \"requestId\": 2, \"hold\": $hold}" >/dev/null 2>&1 || status=$?
+# After the lease, a refusal may only mean that the release came late. If no node answers, the session expires.
+if [ "$status" = 2 ] && is_lease_live; then
+    fail "the lock is lost"
+fi

@@ -349,5 +349,9 @@ class ExamplesFailoverTest {
         } finally {
             leader.process().resume();
         }
+        for (ServerProcess holder : holders) {
+            assertThat(holder.awaitExit(Patience.LONG)).as(holder.log()).isOne();
+            assertThat(holder.log()).contains("the lock is lost");
+        }
     }
 }

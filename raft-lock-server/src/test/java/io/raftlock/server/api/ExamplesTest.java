@@ -4,6 +4,11 @@ import static io.raftlock.server.HttpExamples.assumeInstalled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.harness.host.Programs;
@@ -19,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,6 +49,10 @@ class ExamplesTest {
     }
 
     private static Programs.Result run(String... command) {
+        return runAt(cluster.url(0), command);
+    }
+
+    private static Programs.Result runAt(String url, String... command) {
         String down = "http://127.0.0.1:" + new LoopbackPorts().next();
         return Programs.run(
                 Patience.LONG,
@@ -50,9 +60,9 @@ class ExamplesTest {
                 "",
                 Map.of(
                         "RAFT_LOCK_URL",
-                        cluster.url(0),
+                        url,
                         "RAFT_LOCK_URLS",
-                        down + "," + cluster.url(0),
+                        down + "," + url,
                         "no_proxy",
                         "127.0.0.1"));
     }
@@ -96,14 +106,143 @@ class ExamplesTest {
         assertThat(result.output()).contains("a lock name must be at most").doesNotContain("step");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"lock.sh", "lock.py", "lock.mjs"})
+    void anExampleFailsOnceIfItsReleaseShowsALoss(String example) throws IOException {
+        assumeInstalled(example);
+        for (Fault fault : List.of(Fault.SESSION_ENDED, Fault.HOLD_ENDED)) {
+            Programs.Result result = runWithFaultyRelease(fault, file(example), "lost/" + example);
+
+            assertThat(result.output()).contains("step 3").containsOnlyOnce("the lock is lost");
+            assertThat(result.exitCode()).isOne();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock.sh", "lock.py", "lock.mjs"})
+    void anExampleSucceedsIfNoAnswerConfirmsItsRelease(String example) throws IOException {
+        assumeInstalled(example);
+        String[] command =
+                example.equals("lock.sh")
+                        ? new String[] {file(example), "unconfirmed"}
+                        : block(example, "");
+
+        Programs.Result result = runWithFaultyRelease(Fault.UNANSWERED, command);
+
+        assertThat(result.exitCode()).as(result.output()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock.py", "lock.mjs"})
+    void aLossDoesNotHideTheFailureOfTheWork(String example) throws IOException {
+        assumeInstalled(example);
+
+        Programs.Result result =
+                runWithFaultyRelease(Fault.HOLD_ENDED, block(example, "no_such_work()"));
+
+        assertThat(result.output()).contains("no_such_work").doesNotContain("the lock is lost");
+        assertThat(result.exitCode()).isOne();
+    }
+
+    /** Returns a program that evaluates an expression, if any, under the class of an example. */
+    private static String[] block(String example, String work) {
+        String python =
+                """
+                import os, runpy
+                RaftLock = runpy.run_path("%s")["RaftLock"]
+                with RaftLock([os.environ["RAFT_LOCK_URL"]], "block/python", ttl=5):
+                    (%s)
+                """;
+        String node =
+                """
+                import { RaftLock } from "%s";
+                await new RaftLock([process.env.RAFT_LOCK_URL], "block/node", { ttlMillis: 5000 }).run(() => [%s]);
+                """;
+        return example.equals("lock.py")
+                ? new String[] {"python3", "-c", python.formatted(file(example), work)}
+                : new String[] {
+                    "node",
+                    "--input-type=module",
+                    "-e",
+                    node.formatted(Path.of(file(example)).toUri(), work)
+                };
+    }
+
+    /** What has happened when a release arrives. */
+    private enum Fault {
+        SESSION_ENDED,
+        HOLD_ENDED,
+        UNANSWERED
+    }
+
+    /** Runs a program whose requests pass through a proxy that causes the fault. */
+    private static Programs.Result runWithFaultyRelease(Fault fault, String... command)
+            throws IOException {
+        HttpServer proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        proxy.createContext("/v1/", exchange -> relay(exchange, fault));
+        proxy.start();
+        try {
+            return runAt("http://127.0.0.1:" + proxy.getAddress().getPort(), command);
+        } finally {
+            proxy.stop(0);
+        }
+    }
+
+    private static void relay(HttpExchange exchange, Fault fault) throws IOException {
+        Http node = Http.at(cluster.url(0));
+        String target = exchange.getRequestURI().toString().substring("/v1/".length());
+        JsonNode body = new ObjectMapper().readTree(exchange.getRequestBody());
+        if (target.equals("release")) {
+            String session = body.get("session").asText();
+            if (fault == Fault.SESSION_ENDED) {
+                node.post("close-session", "session", session).ok();
+            } else if (fault == Fault.HOLD_ENDED) {
+                node.post(
+                                "release",
+                                "session",
+                                session,
+                                "requestId",
+                                1_000,
+                                "hold",
+                                body.get("hold").asText())
+                        .ok();
+            }
+        }
+        Http.Answer answer =
+                body.isMissingNode() ? node.get(target) : node.send(target, body).join();
+        try (exchange) {
+            if (fault == Fault.UNANSWERED && target.equals("release")) {
+                exchange.sendResponseHeaders(504, -1);
+            } else {
+                exchange.getResponseHeaders().set("Content-Type", "application/json");
+                exchange.sendResponseHeaders(answer.status(), 0);
+                new ObjectMapper().writeValue(exchange.getResponseBody(), answer.body());
+            }
+        }
+    }
+
+    private static String commandsOfTheManual(String url) throws IOException {
+        return Files.readString(SourceTree.file("docs/develop/http-api.md"))
+                .split("```(sh)?")[1]
+                .replaceAll("http://[^/]+", url);
+    }
+
+    @Test
+    void theCommandsOfTheManualFailIfTheLockWasLost() throws IOException {
+        assumeInstalled("lock.sh");
+        String commands = commandsOfTheManual("\\$RAFT_LOCK_URL");
+
+        Programs.Result result = runWithFaultyRelease(Fault.HOLD_ENDED, "sh", "-c", commands);
+
+        assertThat(result.output()).contains("error: 409");
+        assertThat(result.exitCode()).isNotZero();
+    }
+
     @Test
     void theCommandsOfTheManualTakeALock() throws IOException {
         assumeInstalled("lock.sh");
-        String block =
-                Files.readString(SourceTree.file("docs/develop/http-api.md")).split("```(sh)?")[1];
-        String commands = block.replaceAll("http://[^/]+", cluster.url(0));
 
-        Programs.Result result = run("sh", "-ec", commands);
+        Programs.Result result = run("sh", "-ec", commandsOfTheManual(cluster.url(0)));
 
         assertThat(result.output()).contains("\"valid\":true", "\"lost\":[]");
         assertThat(result.exitCode()).isZero();

@@ -134,7 +134,7 @@ record Http(HttpClient client, String url, String authorization) {
         return post("keep-alive", "session", session, "holds", List.of(grant.text("/hold")));
     }
 
-    private CompletableFuture<Answer> send(String target, JsonNode body) {
+    CompletableFuture<Answer> send(String target, JsonNode body) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(url + "/v1/" + target))
                         .timeout(Patience.LONG.multipliedBy(2));
