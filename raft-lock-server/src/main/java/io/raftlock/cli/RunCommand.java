@@ -183,17 +183,23 @@ final class RunCommand implements Callable<Integer> {
 
     private int run(ClusterOptions clusterOptions, JobControl control, RunListener report)
             throws InterruptedException {
-        try (RaftLockClient client =
-                clusterOptions
-                        .clientBuilder()
-                        .clientName("raft-lock run")
-                        .sessionTtl(ttl)
-                        .requestTimeout(REQUEST_TIMEOUT)
-                        .build()) {
-            Wanted lockToAcquire = mode.selectLock(client, name, options());
-            clusterOptions.checkEncryption(client, ExitCode.UNAVAILABLE);
-            return new LockedRun(lockToAcquire, ttl, conflictCode, control, report)
-                    .run(command, isNonblocking ? Duration.ZERO : wait);
+        try {
+            RaftLockClient client =
+                    clusterOptions
+                            .clientBuilder()
+                            .clientName("raft-lock run")
+                            .sessionTtl(ttl)
+                            .requestTimeout(REQUEST_TIMEOUT)
+                            .build();
+            try {
+                Wanted lockToAcquire = mode.selectLock(client, name, options());
+                clusterOptions.checkEncryption(client, ExitCode.UNAVAILABLE);
+                return new LockedRun(lockToAcquire, ttl, conflictCode, control, report)
+                        .run(command, isNonblocking ? Duration.ZERO : wait);
+            } finally {
+                // No process of the command is left, so there is no holder to wait for.
+                client.close(Duration.ZERO);
+            }
         } catch (IOException failure) {
             throw cannotRun(failure);
         } catch (LockRefusedException refused) {

@@ -37,6 +37,15 @@ record RunReport(String lock, boolean isJson, boolean isQuiet, ReportWriter err)
     }
 
     @Override
+    public void lostBeforeRelease(String why) {
+        err.markLockLost();
+        print(
+                "the command has ended, but %s was lost before it could be released: %s"
+                        .formatted(PrintableText.quoted(lock), why));
+        event("lost", json -> json.put("reason", why));
+    }
+
+    @Override
     public void notAcquired() {
         printUnlessQuiet(
                 "the command was not run, because %s is held by another owner: \"raft-lock lock\" shows the holder"

@@ -2,6 +2,11 @@ package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.cli.run.JobControl;
+import io.raftlock.cli.run.LockedRun;
+import io.raftlock.cli.run.ReportWriter;
+import io.raftlock.cli.run.Wanted;
+import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
@@ -18,8 +23,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Real commands under locks of a real node. */
@@ -119,6 +130,47 @@ class RunCommandTest {
             assertThat(run.join()).isEqualTo(69);
             assertThat(folder.resolve("ended")).doesNotExist();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 76", "exit 7, 7"})
+    void aLossThatOnlyTheReleaseShowsIsNoSuccess(String script, int code) throws Exception {
+        LockGrant lost =
+                other.lock("unheard")
+                        .acquire(AcquireOptions.defaults().maxHold(Duration.ofMillis(500)));
+        lost.lost().toCompletableFuture().join();
+        StringWriter text = new StringWriter();
+        try (LockGrant held = other.lock("unheard").acquire();
+                JobControl control = JobControl.open();
+                ReportWriter err = new ReportWriter(new PrintWriter(text))) {
+            // Looks held until it is released, as when the cluster's notice is still on its way.
+            LockGrant unheard =
+                    (LockGrant)
+                            Proxy.newProxyInstance(
+                                    getClass().getClassLoader(),
+                                    new Class<?>[] {LockGrant.class},
+                                    (proxy, method, arguments) ->
+                                            method.invoke(
+                                                    method.getName().equals("releaseAsync")
+                                                            ? lost
+                                                            : held,
+                                                    arguments));
+            Wanted wanted =
+                    new Wanted(
+                            wait -> CompletableFuture.completedFuture(Optional.of(unheard)),
+                            () -> CompletableFuture.completedFuture(unheard));
+            LockedRun run =
+                    new LockedRun(
+                            wanted,
+                            Duration.ofSeconds(6),
+                            75,
+                            control,
+                            new RunReport("unheard", false, false, err));
+
+            assertThat(run.run(List.of("sh", "-c", script), null)).isEqualTo(code);
+            err.drain(control);
+        }
+        assertThat(text.toString()).containsOnlyOnce("was lost before it could be released");
     }
 
     private static void awaitWaiter(String lock) {

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Acquires a lock and runs a command under it. The caller releases the lock by closing its client.
+ * Acquires a lock and runs a command under it. The caller must then close its client at once, which
+ * frees anything that is left.
  *
  * @param lock the lock or permit to acquire, either {@linkplain Wanted#within within a timeout} or
  *     {@linkplain Wanted#withoutLimit without one}
@@ -79,7 +80,8 @@ public record LockedRun(
     /**
      * Acquires the lock, with a non-blocking attempt before and after the wait. This distinguishes
      * an unavailable cluster from a held lock: during an outage a non-blocking attempt completes
-     * exceptionally, whereas a wait times out just as it does for a held lock.
+     * exceptionally, whereas a wait that ends early in an outage times out as it does for a held
+     * lock.
      */
     private CompletableFuture<Optional<LockGrant>> acquire(@Nullable Duration wait) {
         return tryAcquire(Duration.ZERO)

@@ -13,6 +13,9 @@ public interface RunListener {
     /** Called when the command is losing the lock, and is therefore being terminated. */
     void losing(String why);
 
+    /** Called after {@link #ended} if the release shows that the lock had been lost. */
+    void lostBeforeRelease(String why);
+
     /** Called if the lock was not acquired in time. The command has not run. */
     void notAcquired();
 

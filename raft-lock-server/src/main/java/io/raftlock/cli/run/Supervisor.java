@@ -1,6 +1,7 @@
 package io.raftlock.cli.run;
 
 import io.raftlock.client.LockGrant;
+import io.raftlock.client.LockLostException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.calls.HeldGrant;
 import io.raftlock.server.ExitCode;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,6 +29,8 @@ final class Supervisor {
      * before it reports the reason.
      */
     private static final long REASON_TIMEOUT_MILLIS = 100;
+
+    private static final long RELEASE_TIMEOUT_MILLIS = 2_000;
 
     private final LockGrant grant;
     private final Duration ttl;
@@ -87,12 +91,37 @@ final class Supervisor {
             }
         }
         listener.ended(job.exitCode());
-        if (isLockLost && grant instanceof HeldGrant heldGrant) {
+        if (!isLockLost) {
+            // The command's own failure is the more useful exit code.
+            return release() || job.exitCode() != 0 ? job.exitCode() : ExitCode.LOCK_LOST;
+        }
+        if (grant instanceof HeldGrant heldGrant) {
             // End the session as lost, so that the lock history shows a loss instead of a normal
             // close.
             heldGrant.giveUpLease();
         }
-        return isLockLost ? ExitCode.LOCK_LOST : job.exitCode();
+        return ExitCode.LOCK_LOST;
+    }
+
+    /**
+     * Releases the lock. Returns false if it had already been lost, which only the cluster may
+     * know. A release that stays unconfirmed is no loss.
+     */
+    private boolean release() {
+        Throwable failure =
+                grant.releaseAsync()
+                        .orTimeout(RELEASE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .handle(
+                                (done, thrown) ->
+                                        thrown instanceof CompletionException
+                                                ? thrown.getCause()
+                                                : thrown)
+                        .join();
+        if (failure instanceof LockLostException lost) {
+            listener.lostBeforeRelease(explain(lost.reason(), JobControl.State.RUNNING));
+            return false;
+        }
+        return true;
     }
 
     /** Starts the job, and monitors it until it has ended or has to be killed. */
@@ -182,8 +211,12 @@ final class Supervisor {
         CompletableFuture.anyOf(releaseRequest, loss)
                 .completeOnTimeout("", REASON_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
-        LossReason reason =
-                releaseRequest.isDone() ? LossReason.FORCED : loss.getNow(LossReason.LEASE_RAN_OUT);
+        return explain(
+                releaseRequest.isDone() ? LossReason.FORCED : loss.getNow(LossReason.LEASE_RAN_OUT),
+                state);
+    }
+
+    private String explain(LossReason reason, JobControl.State state) {
         String operatorReason = releaseRequest.getNow("");
         return switch (reason) {
             case FORCED ->
