@@ -1,9 +1,12 @@
 package io.raftlock.shedlock;
 
 import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.ClusterUnavailableException;
 import io.raftlock.client.DetachedHold;
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockGrant;
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.OutcomeUnknownException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionState;
 
@@ -11,6 +14,7 @@ import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
 import net.javacrumbs.shedlock.support.Utils;
 
 import org.slf4j.Logger;
@@ -25,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -41,6 +46,7 @@ import java.util.function.Supplier;
  * <p>A lock stays held until it is unlocked or its {@code lockAtMostFor} has elapsed, and at least
  * for its {@code lockAtLeastFor}, as measured by the cluster's clock. This is true even if the
  * application exits or is cut off from the cluster: a lock does not end with the client's session.
+ * If a lock is lost earlier, as by a forced release, its unlock throws {@link LockException}.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLockProvider.class);
@@ -79,8 +85,8 @@ public final class RaftLockProvider implements ExtensibleLockProvider, AutoClose
      * Acquires the lock if it is free, without waiting.
      *
      * @return the lock, or empty if it is already held
-     * @throws io.raftlock.client.ClusterUnavailableException if the cluster does not respond within
-     *     the client's request timeout
+     * @throws ClusterUnavailableException if the cluster does not respond within the client's
+     *     request timeout
      * @throws io.raftlock.client.LockRefusedException if the cluster refused the request, or the
      *     name is not a valid lock name
      * @throws IllegalArgumentException if {@code lockAtMostFor} is zero or more than ten years
@@ -170,6 +176,7 @@ public final class RaftLockProvider implements ExtensibleLockProvider, AutoClose
 
         private final CompletableFuture<Void> ended;
         private final JobToken token;
+        private final AtomicBoolean isUnlocked = new AtomicBoolean();
 
         DetachedLock(
                 LockConfiguration configuration,
@@ -186,21 +193,47 @@ public final class RaftLockProvider implements ExtensibleLockProvider, AutoClose
             this.token = token.apply(grant);
         }
 
+        /**
+         * Fails only if the lock was lost early. ShedLock unlocks in a {@code finally} block, where
+         * an exception replaces the outcome of the job.
+         */
         @Override
         protected void doUnlock() {
-            Duration age = Duration.ofNanos(System.nanoTime() - sinceNanos);
-            Duration left = lockConfiguration.getLockAtLeastFor().minus(age);
+            // ShedLock refuses a second call only if the first has returned normally.
+            if (isUnlocked.getAndSet(true)) {
+                return;
+            }
+            Duration left = lockConfiguration.getLockAtLeastFor().minus(age());
             boolean isFree = left.isNegative() || left.isZero();
             try {
                 client.takeUp(hold, isFree ? NEW_TIMES : keptFor(left))
-                        .ifPresentOrElse(LockGrant::close, this::warn);
+                        .ifPresentOrElse(LockGrant::close, this::reportEnd);
+            } catch (ClusterUnavailableException
+                    | OutcomeUnknownException
+                    | LockLostException unconfirmed) {
+                // A grant that is lost here was taken up after the job had ended under its lock.
+                LOG.warn(
+                        "the lock \"{}\" may stay reserved until its lockAtMostFor has elapsed: {}",
+                        lockConfiguration.getName(),
+                        unconfirmed.getMessage());
             } finally {
                 token.end();
                 ended.complete(null);
             }
         }
 
-        private void warn() {
+        private Duration age() {
+            return Duration.ofNanos(System.nanoTime() - sinceNanos);
+        }
+
+        private void reportEnd() {
+            Duration limit = lockConfiguration.getLockAtMostFor();
+            // The cluster's clock may run 1 % faster than this one.
+            if (age().compareTo(limit.minus(limit.dividedBy(100))) < 0) {
+                throw new LockException(
+                        "the lock \"%s\" was lost before its job ended, so the job may have run elsewhere at the same time: \"raft-lock history\" shows why"
+                                .formatted(lockConfiguration.getName()));
+            }
             LOG.warn(
                     "the lock \"{}\" expired before it was unlocked, so its task may have run"
                             + " elsewhere at the same time: set a longer lockAtMostFor than {}, or"

@@ -3,6 +3,7 @@ package io.raftlock.shedlock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.ClusterUnavailableException;
@@ -201,6 +202,21 @@ class RaftLockProviderTest {
             LockProvider unreachable = new RaftLockProvider(cutOff);
             assertThatThrownBy(() -> unreachable.lock(atMost(LONG)))
                     .isInstanceOf(ClusterUnavailableException.class);
+        }
+    }
+
+    @Test
+    void anUnlockThatStaysUnconfirmedDoesNotFailTheJob() {
+        try (TestCluster failing = new TestCluster();
+                RaftLockClient client =
+                        RaftLockClient.builder()
+                                .endpoints(failing.endpoints())
+                                .requestTimeout(SHORT)
+                                .build()) {
+            client.lock("connected").acquire().release();
+            SimpleLock lock = new RaftLockProvider(client).lock(atMost(LONG)).orElseThrow();
+            failing.stop();
+            assertThatNoException().isThrownBy(lock::unlock);
         }
     }
 
