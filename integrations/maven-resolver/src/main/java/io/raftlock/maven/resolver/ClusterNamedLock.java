@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -27,18 +26,18 @@ final class ClusterNamedLock implements NamedLock {
     private final List<String> names;
     private final List<String> resources;
     private final Function<String, DistributedReadWriteLock> locks;
-    private final ThreadLocal<Map<String, Hold>> holds;
+    private final ThreadLocal<Holds> holds;
 
     /**
      * @param names in the order in which all builds lock them
      * @param resources what they protect, for messages
-     * @param holds what the current thread holds, by name
+     * @param holds what the current thread holds
      */
     ClusterNamedLock(
             List<String> names,
             List<String> resources,
             Function<String, DistributedReadWriteLock> locks,
-            ThreadLocal<Map<String, Hold>> holds) {
+            ThreadLocal<Holds> holds) {
         this.names = names;
         this.resources = resources;
         this.locks = locks;
@@ -63,8 +62,7 @@ final class ClusterNamedLock implements NamedLock {
     @Override
     public boolean lockExclusively(long time, TimeUnit unit) throws InterruptedException {
         for (String name : names) {
-            Hold hold = holds.get().get(name);
-            if (hold != null && !hold.isExclusive()) {
+            if (holds.get().isShared(name)) {
                 throw LockUpgrades.refusal(name);
             }
         }
@@ -72,8 +70,8 @@ final class ClusterNamedLock implements NamedLock {
     }
 
     private boolean lock(boolean isExclusive, long nanos) throws InterruptedException {
-        Map<String, Hold> mine = holds.get();
-        List<String> missing = names.stream().filter(name -> !mine.containsKey(name)).toList();
+        Holds mine = holds.get();
+        List<String> missing = names.stream().filter(name -> !mine.contains(name)).toList();
         List<LockGrant> grants =
                 acquire(
                         missing.stream()
@@ -86,11 +84,10 @@ final class ClusterNamedLock implements NamedLock {
         }
         Iterator<LockGrant> newest = grants.iterator();
         for (String name : names) {
-            Hold hold = mine.get(name);
-            if (hold == null) {
-                mine.put(name, new Hold(newest.next(), isExclusive));
+            if (mine.contains(name)) {
+                mine.reenter(name);
             } else {
-                hold.enter();
+                mine.add(name, newest.next(), isExclusive);
             }
         }
         return true;
@@ -127,7 +124,7 @@ final class ClusterNamedLock implements NamedLock {
             throws InterruptedException {
         try {
             Optional<LockGrant> grant = lock.tryAcquire(longest);
-            // A timed wait also ends empty in an outage, which a try without a wait reports.
+            // A timed wait also ends empty early in an outage, which a try without a wait reports.
             return grant.isPresent() ? grant : lock.tryAcquire(Duration.ZERO);
         } catch (CancellationException cancelled) {
             Thread.interrupted();
@@ -161,20 +158,11 @@ final class ClusterNamedLock implements NamedLock {
         return leading;
     }
 
-    /** Releases all locks, the last one first. */
+    /** Releases all locks, the last one first. Reports a loss as {@link Holds#leave} does. */
     @Override
     public void unlock() {
-        Map<String, Hold> mine = holds.get();
         for (int i = names.size() - 1; i >= 0; i--) {
-            String name = names.get(i);
-            Hold hold = mine.get(name);
-            if (hold == null) {
-                throw new IllegalStateException(
-                        "this thread does not hold the lock \"%s\"".formatted(name));
-            }
-            if (!hold.leave()) {
-                mine.remove(name);
-            }
+            holds.get().leave(names.get(i));
         }
     }
 

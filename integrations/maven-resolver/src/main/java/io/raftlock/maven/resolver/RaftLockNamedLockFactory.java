@@ -14,10 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 
 import javax.inject.Named;
 import javax.inject.Singleton;
@@ -40,8 +38,8 @@ public final class RaftLockNamedLockFactory implements NamedLockFactory {
 
     private static final String PREFIX = "maven/";
 
-    private final ThreadLocal<Map<String, Hold>> holds = ThreadLocal.withInitial(HashMap::new);
-    private @Nullable RaftLockClient client;
+    private final ThreadLocal<Holds> holds = ThreadLocal.withInitial(Holds::new);
+    private volatile @Nullable RaftLockClient client;
 
     /** Returns the lock with the given name. Called by Resolver 1.9. */
     public NamedLock getLock(String name) {
@@ -103,11 +101,16 @@ public final class RaftLockNamedLockFactory implements NamedLockFactory {
         return System.getProperty(ENDPOINTS_PROPERTY, "");
     }
 
-    /** Releases all locks and disconnects from the cluster. */
+    /**
+     * Releases the locks of this thread, and disconnects from the cluster. Other threads may still
+     * be working, so their locks are left to {@link RaftLockClient#close()}, which waits for them.
+     */
     @Override
-    public synchronized void shutdown() {
-        if (client != null) {
-            client.close();
+    public void shutdown() {
+        holds.get().releaseAll();
+        RaftLockClient open = client;
+        if (open != null) {
+            open.close();
         }
     }
 }

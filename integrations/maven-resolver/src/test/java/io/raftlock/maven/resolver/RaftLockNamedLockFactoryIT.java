@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.ClusterUnavailableException;
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.ClusterOperator;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.LoopbackPorts;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 
 import org.eclipse.aether.named.NamedLock;
 import org.eclipse.aether.named.NamedLockKey;
@@ -14,6 +20,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +31,8 @@ import java.util.stream.Stream;
 
 /** What Maven Resolver expects of named locks, between two builds on one real node. */
 class RaftLockNamedLockFactoryIT {
+    private static final String SECRET = "secret-of-this-test";
+
     private static ProcessCluster cluster;
 
     private final RaftLockNamedLockFactory build = new RaftLockNamedLockFactory();
@@ -30,7 +40,9 @@ class RaftLockNamedLockFactoryIT {
 
     @BeforeAll
     static void startNode() {
-        cluster = ProcessCluster.layOut(Path.of("target", "named-locks"), 1, List.of());
+        cluster =
+                ProcessCluster.layOut(
+                        Path.of("target", "named-locks"), 1, List.of("admin-secret: " + SECRET));
         cluster.start();
         setEndpoints(cluster.endpoints()[0]);
     }
@@ -194,6 +206,58 @@ class RaftLockNamedLockFactoryIT {
         assertThat(lockExclusively(build, "end")).isTrue();
         build.shutdown();
         assertThat(lockExclusively(other, "end")).isTrue();
+    }
+
+    @Test
+    void theEndOfABuildWaitsForItsOtherThreads() throws Exception {
+        NamedLock lock = lock(build, "working");
+        assertThat(lock.lockExclusively(1, TimeUnit.MINUTES)).isTrue();
+        CompletableFuture<Void> shutdown = CompletableFuture.runAsync(build::shutdown);
+
+        assertThat(lock(other, "working").lockShared(500, TimeUnit.MILLISECONDS)).isFalse();
+        lock.unlock();
+        shutdown.join();
+        assertThat(lockExclusively(other, "working")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theLastUnlockReportsALossOnceAndLeavesNothingHeld(boolean isExclusive) throws Exception {
+        NamedLock kept = lock(build, "kept");
+        NamedLock lost = lock(build, "lost");
+        assertThat(kept.lockExclusively(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(isExclusive ? lockExclusively(build, "lost") : lockShared(build, "lost"))
+                .isTrue();
+        releaseByForce("maven/lost");
+        assertThat(lockExclusively(other, "lost")).isTrue();
+
+        lost.unlock();
+        assertThatThrownBy(kept::unlock)
+                .hasCauseInstanceOf(LockLostException.class)
+                .hasMessageContainingAll("run this build again", "maven/lost");
+
+        assertThat(lockExclusively(build, "kept")).isTrue();
+        kept.unlock();
+        assertThat(lockExclusively(other, "kept")).isTrue();
+    }
+
+    private static void releaseByForce(String name) {
+        try (RaftLockClient client =
+                RaftLockClient.builder().endpoints(cluster.endpoints()).build()) {
+            long token =
+                    client.details(name)
+                            .orElseThrow()
+                            .holders()
+                            .get(0)
+                            .token()
+                            .orElseThrow()
+                            .value();
+            Response unused =
+                    new ClusterOperator(List.of(cluster.endpoints()), SECRET)
+                            .askLeader(
+                                    new Request.ForceRelease(
+                                            SECRET, new LockName(name), token, 0, ""));
+        }
     }
 
     @Test
