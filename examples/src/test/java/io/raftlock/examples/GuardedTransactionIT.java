@@ -32,6 +32,9 @@ import org.postgresql.PGConnection;
 
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -244,6 +247,124 @@ class GuardedTransactionIT {
                     }
                 });
         assertThat(coins()).isEqualTo(2);
+    }
+
+    @OnEachDatabase
+    void aLaterSavepointDoesNotUndoAnError(Database database) throws Exception {
+        open(database);
+        assertThat(
+                        failureOf(
+                                used -> {
+                                    swallow(
+                                            () ->
+                                                    Database.execute(
+                                                            used.unwrap(Connection.class),
+                                                            DUPLICATE));
+                                    used.rollback(used.setSavepoint());
+                                }))
+                .isInstanceOf(SQLException.class);
+    }
+
+    @Test
+    void theDriverHasItsTimeoutBeforeItFirstWaitsForTheDatabase() throws Exception {
+        open(Database.MARIADB);
+        List<Integer> timeouts = new ArrayList<>();
+        Connection watched =
+                (Connection)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {Connection.class},
+                                (self, method, arguments) -> {
+                                    if (method.getName().equals("setAutoCommit")) {
+                                        timeouts.add(pooled.getNetworkTimeout());
+                                    }
+                                    return method.invoke(pooled, arguments);
+                                });
+        guard.run(Tap.NONE.poolOf(watched), lock, LIMIT, GuardedTransactionIT::addCoin);
+        assertThat(timeouts).isNotEmpty().doesNotContain(0);
+    }
+
+    @Test
+    void onlyOneOfAClientsTransactionsIsInTheClustersQueue() throws Exception {
+        open(Database.H2);
+        List<FutureTask<Void>> others = new ArrayList<>();
+        run(
+                used -> {
+                    for (int i = 0; i < 4; i++) {
+                        FutureTask<Void> other =
+                                new FutureTask<>(
+                                        () -> {
+                                            run(GuardedTransactionIT::addCoin);
+                                            return null;
+                                        });
+                        Thread thread = new Thread(other);
+                        thread.start();
+                        others.add(other);
+                        Await.until(
+                                "it waits",
+                                BOUND,
+                                () -> thread.getState() == Thread.State.TIMED_WAITING);
+                    }
+                    client.lock("after their acquires").run(() -> {});
+                    assertThat(client.details("purse").orElseThrow().waiterCount()).isZero();
+                });
+        for (FutureTask<Void> other : others) {
+            other.get();
+        }
+        assertThat(coins()).isEqualTo(4);
+    }
+
+    @Test
+    void aThreadThatIsStuckInItsWorkDoesNotStopTheOthersOfItsClient() throws Exception {
+        open(Database.POSTGRESQL);
+        FutureTask<Void> next =
+                new FutureTask<>(
+                        () -> {
+                            guard.run(
+                                    Tap.NONE.poolOf(observer),
+                                    lock,
+                                    LIMIT,
+                                    GuardedTransactionIT::addCoin);
+                            return null;
+                        });
+        swallow(
+                () ->
+                        guard.run(
+                                Tap.NONE.poolOf(pooled),
+                                lock,
+                                Duration.ofSeconds(1),
+                                used -> {
+                                    new Thread(next).start();
+                                    Await.until("the next has committed", BOUND, next::isDone);
+                                }));
+        assertThat(next).isDone();
+        assertThat(coins()).isOne();
+    }
+
+    @Test
+    void aGrantThatExpiresOnItsWayIsNotBlamedOnAnotherOwner() throws Exception {
+        open(Database.H2);
+        DistributedLock late =
+                (DistributedLock)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {DistributedLock.class},
+                                new InvocationHandler() {
+                                    private boolean hasExpired;
+
+                                    @Override
+                                    public Object invoke(
+                                            Object self, Method method, Object[] arguments)
+                                            throws Exception {
+                                        if (method.getName().equals("tryLock") && !hasExpired) {
+                                            hasExpired = true;
+                                            return false;
+                                        }
+                                        return method.invoke(lock, arguments);
+                                    }
+                                });
+        guard.run(Tap.NONE.poolOf(pooled), late, LIMIT, GuardedTransactionIT::addCoin);
+        assertThat(coins()).isOne();
     }
 
     @OnEachDatabase

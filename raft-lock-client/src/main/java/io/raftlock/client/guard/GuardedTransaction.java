@@ -3,6 +3,7 @@ package io.raftlock.client.guard;
 import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockLostException;
 import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.bridge.ApiAccess;
@@ -33,6 +34,9 @@ final class GuardedTransaction {
     private static final String POSTGRESQL_IDLE_TIMEOUT = "25P03";
     private static final String ACTIVE_TRANSACTION = "25001";
 
+    /** How often a call queues if its grant expires before it arrives, as during a pause. */
+    private static final int MAX_EXPIRED_GRANTS = 3;
+
     private interface Step {
         void run() throws SQLException;
     }
@@ -54,40 +58,87 @@ final class GuardedTransaction {
         this.timeLimit = timeLimit;
     }
 
-    @SuppressWarnings("try") // the cleanups are used only for their close()
     <T extends @Nullable Object> T call(
             DataSource dataSource, Duration maxWait, TableGuard.SqlFunction<T> work)
             throws SQLException, InterruptedException, TimeoutException {
-        if (!lock.tryLock(
-                maxWait, AcquireOptions.defaults().maxHold(timeLimit).failIfUnavailable())) {
-            throw new TimeoutException(
-                    "the lock \"%s\" was still held by another owner after %s"
-                            .formatted(lock.name(), Durations.seconds(maxWait)));
-        }
-        try (Cleanup unlock = cleanup("release the lock", lock::unlock)) {
-            FencingToken token = lock.fencingToken();
-            requireOwnExclusiveHold(token);
-            Connection connection = dataSource.getConnection();
-            try (Cleanup close = cleanup("close the connection", connection::close)) {
-                // An exhausted pool may have taken longer than the time limit.
-                requireHeld(token);
-                return inTransaction(connection, token, work);
-            }
-        }
-    }
-
-    private void requireOwnExclusiveHold(FencingToken token) {
-        if (lock.holdCount() > 1) {
+        if (lock.holdCount() > 0) {
             throw new IllegalStateException(
                     "this thread already holds the lock \"%s\", so the time limit cannot apply: call this without the lock, or use check in a transaction of your own"
                             .formatted(lock.name()));
         }
+        try (Turn turn = new Turn(lock)) {
+            acquire(turn, maxWait);
+            turn.endAfter(timeLimit);
+            return underLock(dataSource, work);
+        }
+    }
+
+    private void acquire(Turn turn, Duration maxWait)
+            throws InterruptedException, TimeoutException {
+        AcquireOptions options = AcquireOptions.defaults().maxHold(timeLimit).failIfUnavailable();
+        long waitNanos = Math.max(0, Durations.nanos(maxWait));
+        long startNanos = System.nanoTime();
+        // Without its turn, a caller has no time left, and only asks whether the lock is free.
+        boolean unused = turn.await(waitNanos);
+        for (int attempt = 0; attempt < MAX_EXPIRED_GRANTS; attempt++) {
+            if (lock.tryLock(
+                    Duration.ofNanos(waitNanos - (System.nanoTime() - startNanos)), options)) {
+                return;
+            }
+            if (System.nanoTime() - startNanos >= waitNanos) {
+                break;
+            }
+        }
+        throw new TimeoutException(
+                System.nanoTime() - startNanos >= waitNanos
+                        ? "the lock \"%s\" was still held by another owner after %s"
+                                .formatted(lock.name(), Durations.seconds(maxWait))
+                        : "the lock \"%s\" was not acquired, because a wait of %s or a time limit of %s is shorter than the cluster's response time: raise it"
+                                .formatted(
+                                        lock.name(),
+                                        Durations.seconds(maxWait),
+                                        Durations.seconds(timeLimit)));
+    }
+
+    @SuppressWarnings("try") // the cleanups are used only for their close()
+    private <T extends @Nullable Object> T underLock(
+            DataSource dataSource, TableGuard.SqlFunction<T> work) throws SQLException {
+        try (Cleanup unlock = cleanup("release the lock", lock::unlock)) {
+            FencingToken token = lock.fencingToken();
+            requireExclusiveHold(token);
+            Connection connection = dataSource.getConnection();
+            try (Cleanup close = cleanup("close the connection", connection::close)) {
+                requireHeldAfterPool();
+                LimitedTransaction transaction = new LimitedTransaction(connection);
+                try (Cleanup restore =
+                        cleanup("restore the connection's limits", transaction::close)) {
+                    // First, because even turning auto-commit off may wait for the database.
+                    transaction.limitResponses(timeLimit);
+                    return inTransaction(connection, transaction, token, work);
+                }
+            }
+        }
+    }
+
+    private void requireExclusiveHold(FencingToken token) {
         if (LimitedHolds.find(token)
                 .filter(hold -> hold.mode().permits() < hold.mode().limit())
                 .isPresent()) {
             throw new IllegalArgumentException(
                     "a guard cannot protect writes under \"%s\", which has several holders at once: use an exclusive lock or a write lock"
                             .formatted(lock.name()));
+        }
+    }
+
+    private void requireHeldAfterPool() {
+        try {
+            FencingToken unused = lock.fencingToken();
+        } catch (LockLostException lost) {
+            throw ApiAccess.get()
+                    .lockLost(
+                            lost.reason(),
+                            "the lock \"%s\" was lost (%s) while the call waited for a connection, so the work has not run: enlarge the pool, or raise the time limit"
+                                    .formatted(lock.name(), lost.reason()));
         }
     }
 
@@ -101,7 +152,10 @@ final class GuardedTransaction {
 
     @SuppressWarnings("try") // the cleanups are used only for their close()
     private <T extends @Nullable Object> T inTransaction(
-            Connection connection, FencingToken token, TableGuard.SqlFunction<T> work)
+            Connection connection,
+            LimitedTransaction transaction,
+            FencingToken token,
+            TableGuard.SqlFunction<T> work)
             throws SQLException {
         List<LockFence> fences = guard.fences(connection, lock.names(), token);
         boolean wasAutoCommit = connection.getAutoCommit();
@@ -109,10 +163,7 @@ final class GuardedTransaction {
             requireNoTransaction(connection);
         }
         connection.setAutoCommit(false);
-        LimitedTransaction transaction = new LimitedTransaction(connection);
-        try (Cleanup restore = cleanup("restore the connection's limits", transaction::close);
-                Cleanup end =
-                        cleanup("restore auto-commit", () -> end(connection, wasAutoCommit))) {
+        try (Cleanup end = cleanup("restore auto-commit", () -> end(connection, wasAutoCommit))) {
             transaction.limit(timeLimit);
             for (LockFence fence : fences) {
                 fence.raise();

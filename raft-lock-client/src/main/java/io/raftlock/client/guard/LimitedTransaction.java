@@ -73,7 +73,7 @@ public final class LimitedTransaction implements AutoCloseable {
      * @param time the time limit of the hold
      */
     public void limit(Duration time) throws SQLException {
-        limitResponses(Sql.timeoutMillis(time) + (int) RESPONSE_MARGIN.toMillis());
+        limitResponses(time);
         if (product == Product.POSTGRESQL) {
             id = Sql.query(connection, POSTGRESQL_ID + postgreSqlLimits(Sql.timeoutMillis(time)));
         } else if (product.isMySqlFamily()) {
@@ -83,7 +83,9 @@ public final class LimitedTransaction implements AutoCloseable {
         }
     }
 
-    private void limitResponses(int millis) throws SQLException {
+    /** Has the driver give up on a silent database, without a round trip. */
+    void limitResponses(Duration time) throws SQLException {
+        int millis = Sql.timeoutMillis(time) + (int) RESPONSE_MARGIN.toMillis();
         try {
             int preset = connection.getNetworkTimeout();
             if (preset == 0 || preset > millis) {

@@ -108,7 +108,7 @@ record RowWait(Connection connection, FencingToken token, String resource) {
     /** Keeps the standard type and the codes, by which frameworks classify a failure. */
     private SQLException explain(SQLException failure) {
         String message =
-                "timed out waiting for the fence of \"%s\": most likely an earlier holder of the lock is paused in an open transaction; end that transaction, or use TableGuard.run, which has the database end it"
+                "timed out waiting for the fence of \"%s\": most likely an earlier holder of the lock is paused in an open transaction; end that transaction, or have all holders use TableGuard.run with the same time limit, after which the database ends it"
                         .formatted(resource);
         String state = failure.getSQLState();
         int code = failure.getErrorCode();

@@ -65,6 +65,9 @@ final class WorkConnection {
             return null;
         }
         requireRunning();
+        if (name.equals("unwrap") && arguments[0] == Connection.class) {
+            return view;
+        }
         boolean isRollback = name.equals("rollback");
         if (name.equals("commit")
                 || (isRollback && arguments.length == 0)
@@ -75,6 +78,9 @@ final class WorkConnection {
                                     .formatted(name));
             refusedCall = refusal;
             throw refusal;
+        }
+        if (name.equals("setSavepoint")) {
+            requireNoFailure();
         }
         Object result = invoke(target, method, arguments);
         if (isRollback) {

@@ -76,6 +76,15 @@ class TimedAcquireInOutageTest extends SimulatedClient {
         assertThat(failureOf(wait)).isInstanceOf(ClusterUnavailableException.class);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void soDoesTheFirstAttemptOfAClientWithoutASession(Trouble trouble) throws Exception {
+        thread.call(() -> client.ping(TTL));
+        begin(trouble);
+        loop.advance(Duration.ofMinutes(1));
+        assertBothFormsThrow(SHORT);
+    }
+
     @Test
     void aLeaderThatKeepsTheSessionButAnswersNoAcquireIsAnOutage() {
         openSession();

@@ -150,6 +150,13 @@ class UndeliveredGrantTest extends SimulatedClient {
     }
 
     @Test
+    void aBlockedCallbackExecutorDoesNotKeepTheLock() {
+        RaftLockClient blocked = build(builder().callbackExecutor(busyPool::add), 3);
+        timeOut(blocked.lock("k").acquireAsync().thenAccept(received::add));
+        assertFree("before the executor runs again");
+    }
+
+    @Test
     void aPoolThatRejectsTheFunctionFreesTheLock() {
         CompletableFuture<Void> stage =
                 lock.tryAcquireAsync(TTL)

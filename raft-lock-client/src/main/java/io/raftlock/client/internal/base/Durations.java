@@ -50,7 +50,7 @@ public final class Durations {
     public static long holdMillis(String name, Duration duration) {
         if (duration.isZero() || duration.isNegative() || duration.compareTo(MAX_HOLD_TIME) > 0) {
             throw new IllegalArgumentException(
-                    "%s must be positive and at most ten years, but was %s; without it, a hold lasts as long as the session"
+                    "%s must be positive and at most ten years, but was %s"
                             .formatted(name, seconds(duration)));
         }
         return duration.plusNanos(999_999).toMillis();

@@ -100,8 +100,14 @@ public final class AsyncAcquires {
             // Also runs when the user completes the future, by cancel() or otherwise.
             future.whenDone(
                     () -> {
-                        submitter.giveUp(call, ClientMetrics.Outcome.CANCELLED);
+                        boolean hasResult =
+                                !submitter.giveUp(call, ClientMetrics.Outcome.CANCELLED);
                         span.end(ClientMetrics.Outcome.CANCELLED);
+                        if (hasResult) {
+                            // Releases an unwanted grant now, since the callback executor may be
+                            // blocked.
+                            completeFuture();
+                        }
                     });
             submitter.submit(call);
         }

@@ -25,6 +25,7 @@ final class ConnectionWatch {
     private volatile long interruptedSinceNanos;
 
     private volatile boolean wasEverServed;
+    private long lastRestoredNanos;
     private boolean isProbing;
     private boolean isClosed;
 
@@ -50,6 +51,14 @@ final class ConnectionWatch {
     /** Records that no leader serves the client. */
     void serviceInterrupted() {
         serviceInterruptedSince(loop.nanoTime());
+    }
+
+    /**
+     * Records that the client needs a session. It has sent no keep-alives, so the cluster may have
+     * been gone for long.
+     */
+    void sessionNeeded() {
+        serviceInterruptedSince(lastRestoredNanos);
     }
 
     /** Records that the node has been silent for as long as the client tolerates. */
@@ -109,6 +118,7 @@ final class ConnectionWatch {
         timer.cancel();
         isServiceInterrupted = false;
         wasEverServed = true;
+        lastRestoredNanos = loop.nanoTime();
         metrics.connected(true);
         if (events.isDisconnected()) {
             events.connected();

@@ -286,7 +286,7 @@ public final class SessionKeeper
         session = newSession;
         lingerTimer.cancel();
         owner.unserved();
-        connectionWatch.serviceInterrupted();
+        connectionWatch.sessionNeeded();
         if (link.isUp()) {
             opener.start(newSession);
         }
