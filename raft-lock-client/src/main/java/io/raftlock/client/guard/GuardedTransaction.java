@@ -69,7 +69,7 @@ final class GuardedTransaction {
         try (Turn turn = new Turn(lock)) {
             acquire(turn, maxWait);
             turn.endAfter(timeLimit);
-            return underLock(dataSource, work);
+            return underLock(turn, dataSource, work);
         }
     }
 
@@ -102,10 +102,11 @@ final class GuardedTransaction {
 
     @SuppressWarnings("try") // the cleanups are used only for their close()
     private <T extends @Nullable Object> T underLock(
-            DataSource dataSource, TableGuard.SqlFunction<T> work) throws SQLException {
+            Turn turn, DataSource dataSource, TableGuard.SqlFunction<T> work) throws SQLException {
         try (Cleanup unlock = cleanup("release the lock", lock::unlock)) {
             FencingToken token = lock.fencingToken();
             requireExclusiveHold(token);
+            LimitedHolds.find(token).ifPresent(hold -> hold.lost().thenRun(turn::close));
             Connection connection = dataSource.getConnection();
             try (Cleanup close = cleanup("close the connection", connection::close)) {
                 requireHeldAfterPool();
