@@ -11,10 +11,11 @@ import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -27,20 +28,21 @@ final class BoxedValueClasses {
     private BoxedValueClasses() {}
 
     /**
-     * Describes each such use in an expression, with its remedy.
+     * Reports each such use in an expression.
      *
      * @param parameters the types of the method's parameters, by name
      */
-    static List<String> problems(SpelExpression expression, Map<String, Class<?>> parameters) {
-        return printedVariables(expression.getAST())
-                .<String>mapMulti(
-                        (variable, problems) -> {
-                            Class<?> type = parameters.get(variable.toStringAST().substring(1));
-                            if (type != null && isValueClass(type)) {
-                                problems.accept(describe(expression, variable, type));
-                            }
-                        })
-                .toList();
+    static void check(
+            Method method,
+            SpelExpression expression,
+            Map<String, Class<?>> parameters,
+            StartupErrors errors) {
+        for (SpelNode variable : printedVariables(expression.getAST()).toList()) {
+            Class<?> type = parameters.get(variable.toStringAST().substring(1));
+            if (type != null && isValueClass(type)) {
+                errors.invalid(mistake(method, expression, variable, type));
+            }
+        }
     }
 
     /** Returns the variables whose text can become part of the result. */
@@ -67,20 +69,32 @@ final class BoxedValueClasses {
                 .anyMatch(each -> each.annotationType().getName().equals("kotlin.jvm.JvmInline"));
     }
 
-    private static String describe(SpelExpression expression, SpelNode variable, Class<?> type) {
-        String remedy =
-                readableProperty(type)
-                        .map(
-                                property ->
-                                        new StringBuilder(expression.getExpressionString())
-                                                .insert(variable.getEndPosition(), "?." + property))
-                        .map("write #{%s} here"::formatted)
-                        .orElse("use a public property that returns the wrapped value here");
-        return ("names its lock after the toString of the nullable value class %1$s, whereas a"
-                        + " non-null %1$s names it after the wrapped value, so such methods may not"
-                        + " exclude each other. To give both the same lock, %2$s, and stop the old"
-                        + " version before you deploy the new name")
-                .formatted(type.getSimpleName(), remedy);
+    private static InvalidLockedException mistake(
+            Method method, SpelExpression expression, SpelNode variable, Class<?> type) {
+        String text = expression.getExpressionString();
+        UnaryOperator<String> rewrite =
+                replacement ->
+                        "#{%s%s%s}"
+                                .formatted(
+                                        text.substring(0, variable.getStartPosition()),
+                                        replacement,
+                                        text.substring(variable.getEndPosition()));
+        String name = variable.toStringAST();
+        return new InvalidLockedException(
+                method,
+                ("names its lock after the toString of the nullable value class %1$s, whereas a"
+                                + " non-null %1$s names it after the wrapped value, so such methods"
+                                + " would not exclude each other")
+                        .formatted(type.getSimpleName()),
+                ("To give both the same lock, write %s, and stop the old version before you deploy"
+                                + " the new name. To keep the name as it is, write %s.")
+                        .formatted(
+                                readableProperty(type)
+                                        .map(property -> rewrite.apply(name + "?." + property))
+                                        .orElse("a public property that returns the wrapped value"),
+                                rewrite.apply(
+                                        "T(java.util.Objects).toString(%s, null)"
+                                                .formatted(name))));
     }
 
     private static Optional<String> readableProperty(Class<?> valueClass) {

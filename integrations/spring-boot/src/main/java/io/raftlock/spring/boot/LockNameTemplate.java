@@ -96,6 +96,7 @@ final class LockNameTemplate {
             if (part instanceof SpelExpression expression) {
                 checkNames(expression.getAST(), true, known);
                 checkTypes(expression.getAST(), parameters);
+                BoxedValueClasses.check(method, expression, parameters, errors);
             } else {
                 literal.requireNoParameter(part.getExpressionString());
             }
@@ -110,20 +111,6 @@ final class LockNameTemplate {
                                 literal.reportExpressions(
                                         part.getExpressionString(), allowsBraces));
         literal.reportPlaceholders(template);
-    }
-
-    /** Returns what is probably a mistake, but is accepted because applications rely on it. */
-    List<String> warnings() {
-        return parts.stream()
-                .filter(SpelExpression.class::isInstance)
-                .map(part -> BoxedValueClasses.problems((SpelExpression) part, parameters()))
-                .flatMap(List::stream)
-                .map(
-                        problem ->
-                                "@Locked on %s %s"
-                                        .formatted(
-                                                ClassUtils.getQualifiedMethodName(method), problem))
-                .toList();
     }
 
     /** Returns the types of the parameters, by all names that SpEL has for them. */

@@ -1,8 +1,6 @@
 package io.raftlock.spring.boot;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -29,9 +27,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * when the program starts.
  */
 final class LockedMethods extends StaticMethodMatcherPointcut {
-    private static final Logger LOG = LoggerFactory.getLogger(LockedMethods.class);
-
-    private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private final Map<MethodClassKey, LockedMethod> parsed = new ConcurrentHashMap<>();
     private final ConfigurableBeanFactory beanFactory;
     private final LockedProperties properties;
@@ -94,10 +89,6 @@ final class LockedMethods extends StaticMethodMatcherPointcut {
                         properties,
                         errors);
         parsed.put(key, found);
-        found.lockNames().stream()
-                .flatMap(name -> name.warnings().stream())
-                .filter(warned::add)
-                .forEach(warning -> LOG.warn("{}", warning));
         if (found.maxWait() == null && beanFactory.containsBean(UnboundedWaitWarning.BEAN_NAME)) {
             beanFactory
                     .getBean(UnboundedWaitWarning.BEAN_NAME, UnboundedWaitWarning.class)

@@ -1,6 +1,7 @@
 package io.raftlock.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import kotlin.jvm.JvmInline;
 
@@ -16,6 +17,10 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.ClassUtils;
+
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /** Names from Kotlin value classes, written here as Kotlin compiles them. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -69,33 +74,50 @@ class BoxedValueClassesTest {
                 "#id.toString(), #id?.value.toString()",
                 "#id == null ? 0 : #id, #id == null ? 0 : #id?.value"
             })
-    void theWarningShowsAnExpressionThatNamesBothAlike(String written, String suggested) {
-        LockNameTemplate boxed = parse("nullable", "o/#{" + written + "}");
-        assertThat(name(boxed, new OrderId(42))).isEqualTo("o/OrderId(value=42)");
-        assertThat(boxed.warnings()).singleElement().asString().contains("#{" + suggested + "}");
+    void theMessageShowsHowToNameBothAlikeAndHowToKeepTheName(String written, String suggested) {
+        InvalidLockedException mistake =
+                (InvalidLockedException)
+                        catchThrowable(() -> parse("nullable", "o/#{" + written + "}"));
+        List<String> remedies =
+                Pattern.compile("#\\{[^}]*}")
+                        .matcher(mistake.action())
+                        .results()
+                        .map(MatchResult::group)
+                        .toList();
 
-        LockNameTemplate corrected = parse("nullable", "o/#{" + suggested + "}");
-        assertThat(corrected.warnings()).isEmpty();
-        assertThat(name(corrected, new OrderId(42)))
+        assertThat(remedies).hasSize(2).startsWith("#{" + suggested + "}");
+        assertThat(name(parse("nullable", "o/" + remedies.get(0)), new OrderId(42)))
                 .isEqualTo(name(parse("nonNull", "o/#{" + written + "}"), 42L));
+        assertThat(name(parse("nullable", "o/" + remedies.get(1)), new OrderId(42)))
+                .isEqualTo("o/OrderId(value=42)");
+    }
+
+    @Test
+    void theKeptNameStillHasItsDefaultForNull() {
+        String kept = "o/#{T(java.util.Objects).toString(#id, null) ?: 'none'}";
+        assertThat(name(parse("nullable", kept), null)).isEqualTo("o/none");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"orders", "o/#{#id.value}", "o/#{#id == null ? 'new' : 'old'}"})
-    void aNameWithoutTheBoxGetsNoWarning(String template) {
-        assertThat(parse("nullable", template).warnings()).isEmpty();
+    void aNameWithoutTheBoxIsAccepted(String template) {
+        assertThat(name(parse("nullable", template), new OrderId(42))).doesNotContain("OrderId");
     }
 
     @Test
-    void theApplicationStartsWithOneWarning(CapturedOutput output) {
-        new ApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(RaftLockAutoConfiguration.class))
-                .withPropertyValues("raft-lock.endpoints=127.0.0.1:1")
-                .withBean(Orders.class)
+    void theApplicationStartsOnlyWithoutStrict(CapturedOutput output) {
+        ApplicationContextRunner runner =
+                new ApplicationContextRunner()
+                        .withConfiguration(AutoConfigurations.of(RaftLockAutoConfiguration.class))
+                        .withPropertyValues("raft-lock.endpoints=127.0.0.1:1")
+                        .withBean(Orders.class);
+
+        runner.withPropertyValues("raft-lock.strict=false")
                 .run(context -> assertThat(context).hasNotFailed());
         assertThat(output.toString().lines().filter(line -> line.contains("value class")))
                 .singleElement()
                 .asString()
-                .contains("WARN", "Orders.nullable");
+                .contains("ERROR", "Orders.nullable");
+        runner.run(context -> assertThat(context).getFailure().hasMessageContaining("value class"));
     }
 }
