@@ -12,6 +12,11 @@ public record AdminSecret(String value) {
     private static final int MAX_LENGTH = 256;
 
     public AdminSecret {
+        if (value.startsWith("${") && value.endsWith("}")) {
+            throw new ConfigException(
+                    "admin-secret",
+                    "found a ${...} placeholder, expected the secret that it names");
+        }
         if (value.length() < MIN_LENGTH || value.length() > MAX_LENGTH) {
             throw new ConfigException(
                     "admin-secret",

@@ -46,6 +46,13 @@ class ConfigOptionsTest {
     }
 
     @Test
+    void aPlaceholderIsNoSecret() {
+        assertThatThrownBy(() -> ConfigOptions.read(options("admin-secret", "${SECRET}")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageStartingWith("admin-secret: found a ${...} placeholder");
+    }
+
+    @Test
     void anErrorNamesTheKey() {
         assertThatThrownBy(() -> ConfigOptions.read(options("members[1].id", "n2")))
                 .isInstanceOf(ConfigException.class)

@@ -6,6 +6,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * Settings of the node inside this application.
@@ -51,6 +52,17 @@ record EmbeddedNodeProperties(
                     dataDir,
                     "the node needs a directory that survives restarts of the application");
         }
+    }
+
+    /**
+     * Passes on the options, some of which are secrets.
+     *
+     * @throws InvalidSecurityException if one has an unresolved placeholder
+     */
+    void forEachOption(BiConsumer<String, String> action) {
+        options.forEach(
+                (key, value) -> UnresolvedPlaceholders.reject("embedded.options." + key, value));
+        options.forEach(action);
     }
 
     /** Returns the client addresses of all members, that of this node first. */

@@ -41,7 +41,7 @@ final class NodeInProgram implements SmartInitializingSingleton, AutoCloseable {
                         .dataDirectory(Path.of(properties.dataDir()))
                         .onFailure(this::failed);
         properties.members().forEach(each -> builder.member(each.id(), each.raft(), each.client()));
-        properties.options().forEach(builder::option);
+        properties.forEachOption(builder::option);
         try {
             return builder.start();
         } catch (EmbeddedNodeException thrown) {

@@ -150,8 +150,9 @@ record RaftLockProperties(
             // Each source of certificates overrides those before it.
             TlsOptions options = TlsOptions.defaults();
             if (store != null) {
-                char[] password = Objects.requireNonNullElse(storePassword, "").toCharArray();
-                options = locations.withStore(options, store, password);
+                String password = Objects.requireNonNullElse(storePassword, "");
+                UnresolvedPlaceholders.reject("tls.store-password", password);
+                options = locations.withStore(options, store, password.toCharArray());
             }
             if (bundle != null) {
                 options = BundleCertificates.addTo(options, bundle, bundles.getIfAvailable());
@@ -198,11 +199,11 @@ record RaftLockProperties(
 
         void applyTo(RaftLockClient.Builder builder) {
             if (user != null || secret != null) {
-                builder.credentials(
-                        new Credentials(
-                                required("credentials.user", user, "credentials.secret"),
-                                required("credentials.secret", secret, "credentials.user")
-                                        .strip()));
+                String name = required("credentials.user", user, "credentials.secret");
+                String text = required("credentials.secret", secret, "credentials.user");
+                UnresolvedPlaceholders.reject("credentials.user", name);
+                UnresolvedPlaceholders.reject("credentials.secret", text);
+                builder.credentials(new Credentials(name, text.strip()));
             }
         }
 

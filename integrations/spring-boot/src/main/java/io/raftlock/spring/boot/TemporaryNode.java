@@ -25,7 +25,7 @@ final class TemporaryNode implements AutoCloseable {
     TemporaryNode(EmbeddedNodeProperties properties, Environment environment) {
         requireDevelopment(properties, environment);
         EmbeddedNode.Builder builder = EmbeddedNode.builder().temporary();
-        properties.options().forEach(builder::option);
+        properties.forEachOption(builder::option);
         node = builder.start();
         LOG.warn(
                 "{} is set: locks are kept by a node in this process and do not exclude other"
