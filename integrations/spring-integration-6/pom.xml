@@ -106,7 +106,6 @@
                 <root>${project.basedir}/../spring-integration/src/test/java</root>
               </compileSourceRoots>
               <testExcludes>
-                <exclude>**/LeaderInitiatorTest.java</exclude>
                 <exclude>**/RaftLockRegistryTest.java</exclude>
               </testExcludes>
             </configuration>

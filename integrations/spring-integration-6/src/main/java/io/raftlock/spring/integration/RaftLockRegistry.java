@@ -24,7 +24,8 @@ import java.util.concurrent.TimeoutException;
  * <p>The locks are those of {@link RaftLockClient#lock}: owned by the thread, reentrant, fair, and
  * held until they are released or the client's session is lost. The client keeps its session alive
  * by itself, so a lock need not be renewed. The loss of a lock is reported to its thread by a
- * {@link io.raftlock.client.LockLostException}.
+ * {@link io.raftlock.client.LockLostException}. During an outage, {@code tryLock} throws {@link
+ * org.springframework.dao.CannotAcquireLockException}.
  */
 public final class RaftLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
     /** The longest end that a hold can have. In effect, it lasts as long as its session. */
@@ -53,12 +54,12 @@ public final class RaftLockRegistry implements ExpirableLockRegistry, RenewableL
     }
 
     /**
-     * Sets whether locks throw the same exceptions as those of Spring's own registries. After a
-     * loss, {@code unlock} then throws {@link java.util.ConcurrentModificationException} and {@code
-     * renewLock} {@link IllegalStateException}. An acquire that fails, or times out while the
-     * cluster is unavailable, throws {@link org.springframework.dao.CannotAcquireLockException}.
-     * The client's exception is the cause. Default: false. Set it before the first lock is
-     * obtained.
+     * Sets whether locks report every failure as those of Spring's own registries do, and not only
+     * an outage. After a loss, {@code unlock} then throws {@link
+     * java.util.ConcurrentModificationException} and {@code renewLock} {@link
+     * IllegalStateException}. An acquire that fails, or times out even during a failover, throws
+     * {@link org.springframework.dao.CannotAcquireLockException}. The client's exception is the
+     * cause. Default: false.
      */
     public void setTranslateExceptions(boolean translate) {
         exceptions.setEnabled(translate);
@@ -75,8 +76,7 @@ public final class RaftLockRegistry implements ExpirableLockRegistry, RenewableL
      */
     @Override
     public DistributedLock obtain(Object lockKey) {
-        DistributedLock lock = lock(lockKey);
-        return inUse.intern(exceptions.isEnabled() ? new RegistryLock(lock, exceptions) : lock);
+        return inUse.intern(new RegistryLock(lock(lockKey), exceptions));
     }
 
     private DistributedLock lock(Object lockKey) {

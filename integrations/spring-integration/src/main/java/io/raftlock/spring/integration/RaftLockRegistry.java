@@ -25,7 +25,8 @@ import java.util.concurrent.TimeoutException;
  * <p>The locks are those of {@link RaftLockClient#lock}: owned by the thread, reentrant, fair, and
  * held until they are released or the client's session is lost. The client keeps its session alive
  * by itself, so a lock without a time to live need not be renewed. The loss of a lock is reported
- * to its thread by a {@link io.raftlock.client.LockLostException}.
+ * to its thread by a {@link io.raftlock.client.LockLostException}. During an outage, {@code
+ * tryLock} throws {@link org.springframework.dao.CannotAcquireLockException}.
  */
 public final class RaftLockRegistry
         implements ExpirableLockRegistry<DistributedLock>, RenewableLockRegistry<DistributedLock> {
@@ -55,12 +56,12 @@ public final class RaftLockRegistry
     }
 
     /**
-     * Sets whether locks throw the same exceptions as those of Spring's own registries. After a
-     * loss, {@code unlock} then throws {@link java.util.ConcurrentModificationException} and {@code
-     * renewLock} {@link IllegalStateException}. An acquire that fails, or times out while the
-     * cluster is unavailable, throws {@link org.springframework.dao.CannotAcquireLockException}.
-     * The client's exception is the cause. Default: false. Set it before the first lock is
-     * obtained.
+     * Sets whether locks report every failure as those of Spring's own registries do, and not only
+     * an outage. After a loss, {@code unlock} then throws {@link
+     * java.util.ConcurrentModificationException} and {@code renewLock} {@link
+     * IllegalStateException}. An acquire that fails, or times out even during a failover, throws
+     * {@link org.springframework.dao.CannotAcquireLockException}. The client's exception is the
+     * cause. Default: false.
      */
     public void setTranslateExceptions(boolean translate) {
         exceptions.setEnabled(translate);

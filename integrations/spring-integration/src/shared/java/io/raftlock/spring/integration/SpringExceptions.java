@@ -1,6 +1,7 @@
 package io.raftlock.spring.integration;
 
 import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.ClusterUnavailableException;
 import io.raftlock.client.LockException;
 import io.raftlock.client.LockLostException;
 
@@ -8,7 +9,10 @@ import org.springframework.dao.CannotAcquireLockException;
 
 import java.util.ConcurrentModificationException;
 
-/** Turns the client's exceptions into those of Spring's own registries, if it is enabled. */
+/**
+ * Turns the client's exceptions into those of Spring's own registries: for an outage always, and
+ * for other failures if it is enabled.
+ */
 final class SpringExceptions {
     private volatile boolean isEnabled;
 
@@ -20,10 +24,6 @@ final class SpringExceptions {
         isEnabled = enabled;
     }
 
-    boolean isEnabled() {
-        return isEnabled;
-    }
-
     /** Returns the options for a wait with a time limit. */
     AcquireOptions timed(AcquireOptions options) {
         return isEnabled ? options.failIfUnavailable() : options;
@@ -33,7 +33,9 @@ final class SpringExceptions {
         try {
             return attempt.acquire();
         } catch (LockException | LockLostException failure) {
-            throw isEnabled ? new CannotAcquireLockException(failure.toString(), failure) : failure;
+            throw isEnabled || failure instanceof ClusterUnavailableException
+                    ? new CannotAcquireLockException(failure.toString(), failure)
+                    : failure;
         }
     }
 

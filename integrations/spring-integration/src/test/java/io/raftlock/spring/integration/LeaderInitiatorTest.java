@@ -13,7 +13,6 @@ import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +27,6 @@ class LeaderInitiatorTest {
 
     @Test
     void aLeaderIsRevokedWithinOneHeartbeatOfTheLossOfItsLock() throws Exception {
-        Path folder = Path.of("target", "leader-test");
         try (TestCluster cluster = new TestCluster()) {
             try (Program one = new Program(cluster)) {
                 Await.until("it leads", BOUND, one::isLeader);

@@ -121,17 +121,18 @@ class RegistryContractTest {
     }
 
     @Test
-    void anOutageCanBeReportedAsSpringDoes() throws InterruptedException {
+    void anOutageIsReportedAsSpringDoes() {
         cluster.stop();
-        assertThatThrownBy(
-                        () ->
-                                new RaftLockRegistry(client)
-                                        .obtain("k")
-                                        .tryLock(50, TimeUnit.MILLISECONDS))
-                .isInstanceOf(ClusterUnavailableException.class);
-        registry.setTranslateExceptions(true);
-        assertThatThrownBy(() -> registry.obtain("k").tryLock(50, TimeUnit.MILLISECONDS))
-                .isInstanceOf(CannotAcquireLockException.class)
-                .hasCauseInstanceOf(ClusterUnavailableException.class);
+        Lock lock = registry.obtain("k");
+        List<ThrowingCallable> attempts =
+                List.of(
+                        lock::tryLock,
+                        () -> lock.tryLock(50, TimeUnit.MILLISECONDS),
+                        () -> registry.executeLocked("k", Duration.ofMillis(50), () -> {}));
+        for (ThrowingCallable attempt : attempts) {
+            assertThatThrownBy(attempt)
+                    .isInstanceOf(CannotAcquireLockException.class)
+                    .hasCauseInstanceOf(ClusterUnavailableException.class);
+        }
     }
 }
