@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.LockGrant;
+import io.raftlock.client.LockLostException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionState;
@@ -456,6 +457,51 @@ class ShutdownTest {
         assertThat(lost.join()).isEqualTo(LossReason.CLIENT_CLOSED);
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(20));
         assertThat(output).contains("some locks were still held");
+    }
+
+    static class Hanging {
+        @Locked("shutdown/hanging")
+        void work(Runnable body) {
+            body.run();
+        }
+    }
+
+    @Test
+    void aMethodThatOutlastsTheShutdownIsAwaitedOnceAndItsLockIsNotFreed() {
+        ConfigurableApplicationContext program =
+                new SpringApplicationBuilder(ShutdownApplication.Plain.class, Hanging.class)
+                        .web(WebApplicationType.NONE)
+                        .run(
+                                "--" + TestNode.property(),
+                                "--raft-lock.session-ttl=2m",
+                                "--spring.lifecycle.timeout-per-shutdown-phase=100ms");
+        Hanging bean = program.getBean(Hanging.class);
+        CompletableFuture<Void> runs = new CompletableFuture<>();
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        Runnable body =
+                () -> {
+                    runs.complete(null);
+                    mayEnd.join();
+                };
+        CompletableFuture<Void> call =
+                CompletableFuture.runAsync(() -> bean.work(body), task -> new Thread(task).start());
+        runs.join();
+        long begin = System.nanoTime();
+
+        program.close();
+
+        // The client's own wait would add ten seconds to the starter's two.
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(12));
+        try (RaftLockClient other =
+                RaftLockClient.builder().endpoints(TestNode.endpoint()).build()) {
+            assertThat(other.describe("shutdown/hanging")).isPresent();
+        } finally {
+            mayEnd.complete(null);
+        }
+        assertThat(call)
+                .failsWithin(BOUND)
+                .withThrowableThat()
+                .withCauseInstanceOf(LockLostException.class);
     }
 
     @Test
