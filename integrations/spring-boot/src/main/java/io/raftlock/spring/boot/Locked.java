@@ -37,13 +37,13 @@ import java.lang.annotation.Target;
  * in this case, so the method must not call other methods with the same lock. A returned {@code
  * Stream} is read to its end before the lock is released. Other types whose work continues after
  * the method has returned, such as {@code Callable}, {@code DeferredResult} and reactive types, are
- * rejected or reported at startup.
+ * rejected at startup.
  *
  * <p>When the application shuts down, a running method keeps its lock, its bean and the beans that
  * are injected into it. Once the bean is destroyed, a call throws {@link IllegalStateException}.
  *
- * <p>Locking applies to calls through Spring's proxy. Calls from within the same object acquire no
- * lock, as with {@code @Transactional}.
+ * <p>Locking applies to calls through Spring's proxy. A call on {@code this} acquires no lock, so
+ * the application does not start if its bean plainly makes one without holding that lock.
  *
  * <p>All string attributes may contain placeholders, such as <code>${reports.max-hold}</code>.
  * Durations are written as in {@code application.properties}.
@@ -115,6 +115,12 @@ public @interface Locked {
      * io.raftlock.client.ClusterUnavailableException}.
      */
     boolean skipIfTaken() default false;
+
+    /**
+     * Whether the application may start although the bean calls this method on {@code this}. Such a
+     * call still acquires no lock, so set this only if its callers hold the lock or do not need it.
+     */
+    boolean allowCallsOnThis() default false;
 
     /** How a lock is held. A name is either an exclusive lock or a read-write lock, not both. */
     enum Mode {

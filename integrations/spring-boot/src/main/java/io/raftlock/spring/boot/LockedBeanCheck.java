@@ -24,14 +24,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Reports the methods with {@link Locked} that Spring would call without their lock: container
- * callbacks, and all methods of a bean that has no proxy. For use by any thread.
+ * Reports the methods with {@link Locked} that would be called without their lock: container
+ * callbacks, all methods of a bean that has no proxy, and {@link CallsOnThis}. For use by any
+ * thread.
  */
 final class LockedBeanCheck
         implements InstantiationAwareBeanPostProcessor, SmartInitializingSingleton, Ordered {
     static final String BEAN_NAME = "raftLockLockedBeanCheck";
 
     private final Map<Class<?>, List<Method>> lockedMethods = new ConcurrentHashMap<>();
+    private final Map<Class<?>, CallsOnThis> callsOnThis = new ConcurrentHashMap<>();
     private final ConfigurableListableBeanFactory beanFactory;
     private final StartupErrors errors;
 
@@ -49,7 +51,7 @@ final class LockedBeanCheck
     /** Runs before any of the bean's callbacks. */
     @Override
     public boolean postProcessAfterInstantiation(Object bean, String name) {
-        checkCallbacks(name, bean.getClass());
+        checkBareCalls(name, bean.getClass());
         return true;
     }
 
@@ -63,7 +65,9 @@ final class LockedBeanCheck
             if (bean instanceof FactoryBean<?> factory && factory.isSingleton()) {
                 Class<?> product = beanFactory.getType(name, /* allowFactoryBeanInit= */ false);
                 if (product != null && !lockedMethodsOf(product).isEmpty()) {
-                    checkProxy(name, beanFactory.getBean(name));
+                    Object made = beanFactory.getBean(name);
+                    checkProxy(name, made);
+                    checkCallsOnThis(AopProxyUtils.ultimateTargetClass(made));
                 }
             }
         }
@@ -78,7 +82,7 @@ final class LockedBeanCheck
                 Class<?> type =
                         beanFactory.getMergedBeanDefinition(name).getResolvableType().resolve();
                 if (type != null) {
-                    checkCallbacks(name, type);
+                    checkBareCalls(name, type);
                     if (!canCreateProxies()) {
                         reportMissingProxy(name, lockedMethodsOf(type));
                     }
@@ -115,10 +119,17 @@ final class LockedBeanCheck
                 });
     }
 
-    private void checkCallbacks(String name, Class<?> beanClass) {
+    private void checkBareCalls(String name, Class<?> beanClass) {
         for (Method method : lockedMethodsOf(beanClass)) {
             ContainerCallback.of(method, beanClass, definitionOf(name))
                     .ifPresent(callback -> callback.report(method, errors));
+        }
+        checkCallsOnThis(beanClass);
+    }
+
+    private void checkCallsOnThis(Class<?> beanClass) {
+        if (!lockedMethodsOf(beanClass).isEmpty()) {
+            callsOnThis.computeIfAbsent(beanClass, CallsOnThis::in).report(errors);
         }
     }
 
@@ -213,7 +224,7 @@ final class LockedBeanCheck
         return lockedMethods.computeIfAbsent(type, LockedBeanCheck::findLockedMethods);
     }
 
-    private static List<Method> findLockedMethods(Class<?> type) {
+    static List<Method> findLockedMethods(Class<?> type) {
         if (!AnnotationUtils.isCandidateClass(type, Locked.class)) {
             return List.of();
         }

@@ -1,6 +1,7 @@
 package io.raftlock.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.harness.host.SourceTree;
 
@@ -69,6 +70,20 @@ class AotHintsTest {
             context.register(RaftLockAutoConfiguration.class, Orders.class);
             context.registerBean("tenants", Tenants.class);
             new ApplicationContextAotGenerator().processAheadOfTime(context, newGeneration());
+        }
+    }
+
+    @Test
+    void aCallOnThisFailsTheBuild() {
+        try (AnnotationConfigApplicationContext context =
+                new AnnotationConfigApplicationContext()) {
+            context.register(RaftLockAutoConfiguration.class, CallsOnThisSamples.Direct.class);
+
+            assertThatThrownBy(
+                            () ->
+                                    new ApplicationContextAotGenerator()
+                                            .processAheadOfTime(context, newGeneration()))
+                    .hasStackTraceContaining("Direct.entry calls it on this");
         }
     }
 
