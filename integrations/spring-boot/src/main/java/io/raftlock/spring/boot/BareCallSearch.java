@@ -39,16 +39,9 @@ final class BareCallSearch implements OperandTracker.Calls {
     private static final Pattern RUNS_UNLOCKED =
             Pattern.compile("(java|jakarta|kotlinx?|org/springframework)/(?!.*Lock).*");
 
-    /**
-     * The calls of other code after which a lock may be held: they acquire one, or check that it is
-     * held. The client's {@code lock(name)} only looks one up.
-     */
-    private static final Pattern MAY_HOLD_LOCK =
+    private static final Pattern ACQUIRES_OR_CHECKS =
             Pattern.compile(
-                    "(?!io/raftlock/client/RaftLockClient\\.|java/util/concurrent/locks/Reentrant)"
-                            + ".*\\.(lock(With|Interruptibly)?\\(|tryLock|acquire|tryAcquire|isHeld|fencingToken).*"
-                            + "|io/raftlock/spring/boot/Locked(Token|Guards)\\..*"
-                            + "|.*io/raftlock/client/LockGrant\\b.*");
+                    "lock(With|Interruptibly)?|(tryLock|acquire|tryAcquire|isHeld|fencingToken).*");
 
     private record Visit(Handle method, List<Operand> arguments) {}
 
@@ -107,9 +100,7 @@ final class BareCallSearch implements OperandTracker.Calls {
 
     @Override
     public Operand call(Handle call, List<Operand> arguments) {
-        if (!mayHoldLock && !code.contains(call.getOwner())) {
-            mayHoldLock = MAY_HOLD_LOCK.matcher(describe(call)).matches();
-        }
+        mayHoldLock = mayHoldLock || (impliesLock(call) && !code.contains(call.getOwner()));
         if (mayHoldLock || arguments.stream().noneMatch(Operand::leadsToBean)) {
             return UNKNOWN;
         }
@@ -130,8 +121,20 @@ final class BareCallSearch implements OperandTracker.Calls {
         return follow(target, arguments);
     }
 
-    private static String describe(Handle call) {
-        return call.getOwner() + "." + call.getName() + call.getDesc();
+    /** Returns whether the call may acquire a distributed lock, or check that one is held. */
+    private static boolean impliesLock(Handle call) {
+        return switch (call.getOwner()) {
+            // The client's lock(name) only looks one up.
+            case "io/raftlock/client/RaftLockClient" -> call.getDesc().contains("LockGrant");
+            case "java/util/concurrent/locks/ReentrantLock" -> false;
+            case "io/raftlock/client/LockGrant",
+                    "io/raftlock/spring/boot/LockedGuards",
+                    "io/raftlock/spring/boot/LockedToken" ->
+                    true;
+            default ->
+                    ACQUIRES_OR_CHECKS.matcher(call.getName()).matches()
+                            || call.getDesc().contains("LockGrant");
+        };
     }
 
     /**

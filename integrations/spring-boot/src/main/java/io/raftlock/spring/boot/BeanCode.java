@@ -59,7 +59,8 @@ final class BeanCode {
 
     /** Returns whether the class with this internal name is part of this code. */
     boolean contains(String name) {
-        return types.contains(name) || types.stream().anyMatch(type -> name.startsWith(type + "$"));
+        int nesting = name.lastIndexOf('$');
+        return types.contains(name) || (nesting > 0 && contains(name.substring(0, nesting)));
     }
 
     /** Returns the class with this internal name, or null if it is not part of this code. */

@@ -18,11 +18,13 @@ import org.springframework.asm.Handle;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.OverridingClassLoader;
 
 import java.io.ByteArrayInputStream;
@@ -115,6 +117,28 @@ class CallsOnThisTest {
         }
         runner.withBean(Final.class, Final::new)
                 .run(context -> assertThat(context.getBean(Final.class).entry()).isNotNull());
+    }
+
+    static class WithLazyReference {
+        @Autowired @Lazy WithLazyReference self;
+
+        public Object entry() {
+            return self.token();
+        }
+
+        @Locked("lazy")
+        public Object token() {
+            return LockedToken.current();
+        }
+    }
+
+    @Test
+    void theLazyReferenceThatTheMessageSuggestsTakesTheLock() {
+        runner.withBean(WithLazyReference.class)
+                .run(
+                        context ->
+                                assertThat(context.getBean(WithLazyReference.class).entry())
+                                        .isNotNull());
     }
 
     @ParameterizedTest
