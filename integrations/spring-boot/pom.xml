@@ -246,6 +246,7 @@
                     <include>**/ActuatorTest.java</include>
                     <include>**/BareCallsTest.java</include>
                     <include>**/BootVersionTest.java</include>
+                    <include>**/CallsOnThisTest.java</include>
                     <include>**/LockedTest.java</include>
                     <include>**/LockedTransactionTest.java</include>
                     <include>**/Shutdown*Test.java</include>

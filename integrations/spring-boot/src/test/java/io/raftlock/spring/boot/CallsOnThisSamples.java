@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Beans that call their own locked method, rightly or wrongly. */
-@SuppressWarnings({"UnusedMethod", "try"})
+@SuppressWarnings({"UnusedMethod", "UnnecessaryLambda"})
 final class CallsOnThisSamples {
     private CallsOnThisSamples() {}
 

@@ -103,19 +103,20 @@ class CallsOnThisTest {
         assertThat(output).containsOnlyOnce("Direct.entry calls it on this");
     }
 
+    static class Final {
+        public final Object entry() {
+            return token();
+        }
+
+        @Locked("final")
+        public Object token() {
+            return LockedToken.current();
+        }
+    }
+
     @Test
     void aFinalMethodIsAcceptedBecauseItsCallsGoThroughTheProxy() {
-        class Final {
-            public final Object entry() {
-                return token();
-            }
-
-            @Locked("final")
-            public Object token() {
-                return LockedToken.current();
-            }
-        }
-        runner.withBean(Final.class, Final::new)
+        runner.withBean(Final.class)
                 .run(context -> assertThat(context.getBean(Final.class).entry()).isNotNull());
     }
 

@@ -47,7 +47,7 @@ class Registry6Test extends TwoRegistries {
             one.start();
             Await.until("one leads", Duration.ofMinutes(1), () -> one.getContext().isLeader());
             two.start();
-            leaving.close();
+            leaving.close(Duration.ZERO);
             Await.until("two leads", Duration.ofMinutes(1), () -> two.getContext().isLeader());
             Await.until("one does not", SHORT, () -> !one.getContext().isLeader());
         } finally {

@@ -87,7 +87,7 @@ class FencedRecipeTest {
             Thread earlier = new Thread(first);
             earlier.start();
             Await.until("the first has read", LONG, accounts.paused::isDone);
-            paused.close();
+            paused.close(Duration.ZERO);
             Thread later = new Thread(second);
             later.start();
             Await.until(
