@@ -216,13 +216,10 @@ final class GuardedTransaction {
                 cause);
     }
 
-    /**
-     * Restarts the time limit if the pool or a frozen predecessor has taken more than a tenth of
-     * it. Otherwise one frozen holder could make its successor fail too.
-     */
+    /** Restarts the time limit if the pool or a frozen predecessor has taken much of it. */
     private void makeUpForWaiting(FencingToken token) {
         Duration used = timeLimit.minus(LimitedHolds.timeLeft(token).orElse(timeLimit));
-        if (used.multipliedBy(10).compareTo(timeLimit) > 0) {
+        if (LimitedTransaction.isWorthRestart(used, timeLimit)) {
             lock.extend(timeLimit);
         }
     }

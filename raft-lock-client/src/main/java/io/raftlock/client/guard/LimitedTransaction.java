@@ -83,6 +83,14 @@ public final class LimitedTransaction implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns whether a holder that has waited this long for its fence should extend its hold by
+     * the whole time limit. Otherwise one frozen holder could make its successor fail too.
+     */
+    public static boolean isWorthRestart(Duration wait, Duration timeLimit) {
+        return wait.multipliedBy(10).compareTo(timeLimit) > 0;
+    }
+
     /** Has the driver give up on a silent database, without a round trip. */
     void limitResponses(Duration time) throws SQLException {
         int millis = Sql.timeoutMillis(time) + (int) RESPONSE_MARGIN.toMillis();

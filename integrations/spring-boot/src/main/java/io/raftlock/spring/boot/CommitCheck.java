@@ -1,5 +1,6 @@
 package io.raftlock.spring.boot;
 
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
@@ -13,31 +14,66 @@ import java.util.List;
 
 /**
  * Rolls back a transaction that is about to commit inside a locked method whose lock is lost. The
- * transaction manager calls this after all other callbacks, whoever began the transaction.
+ * transaction manager calls this after all other callbacks, whoever began the transaction. It also
+ * tracks each {@link OpenTransaction}.
  */
 final class CommitCheck implements TransactionExecutionListener {
+    private final PlatformTransactionManager manager;
+
+    private CommitCheck(PlatformTransactionManager manager) {
+        this.manager = manager;
+    }
+
+    @Override
+    public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+        if (failure == null) {
+            OpenTransaction.begin(manager, transaction);
+        }
+    }
 
     @Override
     public void beforeCommit(TransactionExecution transaction) {
         // Releasing a savepoint commits nothing.
         if (transaction.isNewTransaction()) {
-            Hold.running().forEach(Hold::requireHeld);
-            ReleaseAfterTransaction.requireAllHeld();
+            requireHeld();
+            for (PersistenceContexts contexts : LockedCall.runningContexts()) {
+                contexts.check();
+            }
+            OpenTransaction open = OpenTransaction.active();
+            if (open != null) {
+                open.verify();
+            }
+            requireHeld();
             if (!transaction.isReadOnly()) {
                 Hold.running().forEach(Hold::committing);
             }
         }
     }
 
+    private static void requireHeld() {
+        Hold.running().forEach(Hold::requireHeld);
+        ReleaseAfterTransaction.requireAllHeld();
+    }
+
+    @Override
+    public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+        OpenTransaction.forget(transaction);
+    }
+
+    @Override
+    public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+        OpenTransaction.forget(transaction);
+    }
+
     /** Adds the check to every transaction manager; Spring Boot would add it only to its own. */
     static final class Installer implements BeanPostProcessor, PriorityOrdered {
         @Override
         public Object postProcessBeforeInitialization(Object bean, String name) {
-            if (bean instanceof PlatformTransactionManager
+            if (bean instanceof PlatformTransactionManager platform
                     && bean instanceof ConfigurableTransactionManager manager) {
                 List<TransactionExecutionListener> listeners =
                         new ArrayList<>(manager.getTransactionExecutionListeners());
-                listeners.add(new CommitCheck());
+                listeners.add(new CommitCheck(platform));
                 manager.setTransactionExecutionListeners(listeners);
             }
             return bean;

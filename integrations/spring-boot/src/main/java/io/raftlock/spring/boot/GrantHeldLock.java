@@ -47,6 +47,11 @@ final class GrantHeldLock implements HeldLock {
     }
 
     @Override
+    public void extend(Duration time) {
+        grant.extend(time);
+    }
+
+    @Override
     public void release() {
         grant.release();
     }

@@ -2,6 +2,7 @@ package io.raftlock.spring.boot;
 
 import io.raftlock.client.FencingToken;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,6 +34,14 @@ interface HeldLock {
      * @throws io.raftlock.client.LockLostException if it was lost
      */
     void requireHeld();
+
+    /** Returns whether the thread held the lock already, so that the call's options are ignored. */
+    default boolean isReentered() {
+        return false;
+    }
+
+    /** Makes the hold end after the given time from now. */
+    void extend(Duration time);
 
     /**
      * Releases the lock, and waits for the cluster to confirm it. Call this or {@link

@@ -1,9 +1,11 @@
 package io.raftlock.spring.boot;
 
 import io.raftlock.client.FencingToken;
+import io.raftlock.client.guard.LimitedTransaction;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,21 +25,41 @@ final class Hold {
     private final LockRequest request;
     private final HeldLock lock;
     private final boolean isGrant;
+    private final @Nullable Duration timeLimit;
     private final AtomicInteger users = new AtomicInteger(1);
     private final List<NestedAsyncCalls.Result<?>> queuedBehind = new ArrayList<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable FencingToken token;
     private boolean hasCommitted;
+    private boolean hasReachedFence;
     private CompletableFuture<?> work = CompletableFuture.completedFuture(null);
 
     Hold(LockRequest request, HeldLock lock, boolean isGrant) {
         this.request = request;
         this.lock = lock;
         this.isGrant = isGrant;
+        this.timeLimit = lock.isReentered() ? null : request.maxHold();
     }
 
     static List<Hold> running() {
         return list(RUNNING);
+    }
+
+    /** Returns the hold of the innermost method on this thread, of which there must be one. */
+    static Hold innermost() {
+        return running().get(running().size() - 1);
+    }
+
+    /** Returns how long a transaction of the methods on this thread can last and still commit. */
+    static @Nullable Duration shortestTimeLimit() {
+        Duration shortest = null;
+        for (Hold hold : running()) {
+            if (hold.timeLimit != null
+                    && (shortest == null || hold.timeLimit.compareTo(shortest) < 0)) {
+                shortest = hold.timeLimit;
+            }
+        }
+        return shortest;
     }
 
     static List<Hold> retained() {
@@ -118,6 +140,20 @@ final class Hold {
                     "the lock \"%s\" was lost and acquired again; repeat the whole transaction"
                             .formatted(lock.name()));
         }
+    }
+
+    @Nullable Duration timeLimit() {
+        return timeLimit;
+    }
+
+    /** Restarts the time limit if a frozen predecessor has held up the first guard. */
+    void waitedForFence(Duration wait) {
+        if (!hasReachedFence
+                && timeLimit != null
+                && LimitedTransaction.isWorthRestart(wait, timeLimit)) {
+            lock.extend(timeLimit);
+        }
+        hasReachedFence = true;
     }
 
     /** Notes that a transaction which may have written commits under this hold. */

@@ -21,6 +21,8 @@ final class KnownProperties {
             List.of(
                     "raft-lock.enabled",
                     "raft-lock.embedded.enabled",
+                    // Has no effect any more, and must not fail the startup.
+                    "raft-lock.locked.fresh-persistence-context",
                     TemporaryNode.PROPERTY,
                     StartupErrors.STRICT);
 

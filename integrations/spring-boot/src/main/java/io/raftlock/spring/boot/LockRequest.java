@@ -42,6 +42,10 @@ final class LockRequest {
         return names;
     }
 
+    @Nullable Duration maxHold() {
+        return method.maxHold();
+    }
+
     /** Returns whether this call cannot get its lock for as long as the other one holds its own. */
     boolean isBlockedBy(LockRequest holder) {
         return (kind.isExclusive() || holder.kind.isExclusive())

@@ -2,12 +2,14 @@ package io.raftlock.spring.boot;
 
 import io.raftlock.client.RaftLockClient;
 
-import org.springframework.aop.MethodBeforeAdvice;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -25,6 +27,8 @@ class LockedConfiguration {
 
     /** Outside of {@code @Transactional} and {@code @Cacheable}, which have the lowest. */
     private static final int DEFAULT_ORDER = Ordered.LOWEST_PRECEDENCE - 1000;
+
+    private static final String BODY_ADVISOR = "raftLockBodyAdvisor";
 
     @Bean(RunningCalls.BEAN_NAME)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -48,9 +52,32 @@ class LockedConfiguration {
                                 methods,
                                 beanFactory.getBeanProvider(RaftLockClient.class),
                                 runningCalls,
-                                properties.freshPersistenceContext()));
+                                StartupErrors.isStrict(environment)));
         advisor.setOrder(Objects.requireNonNullElse(properties.order(), DEFAULT_ORDER));
         return advisor;
+    }
+
+    @Bean(BODY_ADVISOR)
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static DefaultPointcutAdvisor raftLockBodyAdvisor(
+            @Qualifier("raftLockLockedAdvisor") DefaultPointcutAdvisor locked) {
+        MethodInterceptor advice = LockedCall::aroundBody;
+        return new DefaultPointcutAdvisor(locked.getPointcut(), advice);
+    }
+
+    /**
+     * Puts that advisor inside transactions. Both have the lowest precedence, and among equals the
+     * last one to be registered is the innermost.
+     */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static BeanFactoryPostProcessor raftLockBodyAdvisorOrder() {
+        return beanFactory -> {
+            BeanDefinitionRegistry registry = (BeanDefinitionRegistry) beanFactory;
+            BeanDefinition advisor = registry.getBeanDefinition(BODY_ADVISOR);
+            registry.removeBeanDefinition(BODY_ADVISOR);
+            registry.registerBeanDefinition(BODY_ADVISOR, advisor);
+        };
     }
 
     @Bean
@@ -68,20 +95,6 @@ class LockedConfiguration {
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static CommitCheck.Installer raftLockCommitCheck() {
             return new CommitCheck.Installer();
-        }
-    }
-
-    /** What needs MyBatis. */
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = MyBatisSessions.HOLDER)
-    static class MyBatis {
-        /** Its order does not matter, because a thread reads nothing while it waits for a lock. */
-        @Bean
-        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static DefaultPointcutAdvisor raftLockMyBatisAdvisor(
-                @Qualifier("raftLockLockedAdvisor") DefaultPointcutAdvisor locked) {
-            MethodBeforeAdvice clear = (method, arguments, target) -> MyBatisSessions.clearCaches();
-            return new DefaultPointcutAdvisor(locked.getPointcut(), clear);
         }
     }
 }

@@ -11,7 +11,9 @@ import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcOperations;
 
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 
 /**
  * Calls guards with the name and token of the {@link Locked} method that is running on this thread,
@@ -25,7 +27,8 @@ import java.sql.SQLException;
  * transaction, or a lock timeout: retry the transaction.
  *
  * <p>If the transaction uses MyBatis, all methods first send its queued batches and clear its local
- * caches, so that the next query of a mapper goes to the database.
+ * caches, so that the next query of a mapper goes to the database. Those that raise a fence then
+ * bring the JPA entities that are older than the lock up to date.
  */
 public final class LockedGuards {
     private static final String POSTGRESQL_LOCK_TIMEOUT = "55P03";
@@ -42,7 +45,7 @@ public final class LockedGuards {
      */
     public static void raiseFenceOrThrow(JdbcOperations jdbc, ColumnGuard guard, Object key) {
         FencingToken token = exclusiveLock().token();
-        execute(
+        raise(
                 jdbc,
                 connection -> {
                     guard.raiseFenceOrThrow(connection, token, key);
@@ -58,8 +61,7 @@ public final class LockedGuards {
      */
     public static boolean raiseFence(JdbcOperations jdbc, ColumnGuard guard, Object key) {
         FencingToken token = exclusiveLock().token();
-        return Boolean.TRUE.equals(
-                execute(jdbc, connection -> guard.raiseFence(connection, token, key)));
+        return raise(jdbc, connection -> guard.raiseFence(connection, token, key));
     }
 
     /**
@@ -94,33 +96,45 @@ public final class LockedGuards {
             String assignments,
             @Nullable Object... values) {
         FencingToken token = exclusiveLock().token();
-        return Boolean.TRUE.equals(
-                execute(
-                        jdbc,
-                        connection -> guard.update(connection, token, key, assignments, values)));
+        return execute(
+                jdbc, connection -> guard.update(connection, token, key, assignments, values));
     }
 
     /**
      * Checks the lock, or each lock of a set, with the guard. Call this first in the transaction.
+     *
+     * @throws CannotAcquireLockException if the transaction's snapshot lacks an earlier holder's
+     *     commit
      */
     public static void check(JdbcOperations jdbc, TableGuard guard) {
         HeldLock lock = exclusiveLock();
         FencingToken token = lock.token();
-        for (String name : lock.names()) {
-            execute(
-                    jdbc,
-                    connection -> {
-                        StaleSnapshotWarning.check(connection);
-                        return guard.check(connection, name, token);
-                    });
-        }
+        raise(
+                jdbc,
+                connection -> {
+                    FencingToken unused = guard.check(connection, lock.names(), token);
+                    return true;
+                });
     }
 
-    private static <T> @Nullable T execute(JdbcOperations jdbc, ConnectionCallback<T> action) {
+    private static boolean raise(JdbcOperations jdbc, ConnectionCallback<Boolean> guard) {
+        boolean hasPassed = execute(jdbc, guard);
+        LockedCall.fenceRaised();
+        return hasPassed;
+    }
+
+    private static boolean execute(JdbcOperations jdbc, ConnectionCallback<Boolean> guard) {
+        Hold hold = Hold.innermost();
         MyBatisSessions.flushBatches();
         MyBatisSessions.clearCaches();
         try {
-            return jdbc.execute(action);
+            long start = System.nanoTime();
+            Boolean hasPassed =
+                    jdbc.execute(
+                            (Connection connection) ->
+                                    TransactionConnections.guard(connection, hold, guard));
+            hold.waitedForFence(Duration.ofNanos(System.nanoTime() - start));
+            return Boolean.TRUE.equals(hasPassed);
         } catch (UncategorizedSQLException failure) {
             SQLException cause = failure.getSQLException();
             if (cause != null && isLockConflict(cause)) {

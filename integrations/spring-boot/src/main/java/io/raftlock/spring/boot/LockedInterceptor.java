@@ -6,39 +6,43 @@ import io.raftlock.client.RaftLockClient;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.ClassUtils;
 
+import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Runs methods under their lock. */
 final class LockedInterceptor implements MethodInterceptor {
-    private static final boolean HAS_TRANSACTIONS =
+    private static final Logger LOG = LoggerFactory.getLogger(LockedInterceptor.class);
+    static final boolean HAS_TRANSACTIONS =
             isPresent("org.springframework.transaction.support.TransactionSynchronization");
     private static final boolean HAS_JPA =
             isPresent("org.springframework.orm.jpa.EntityManagerHolder")
                     && isPresent("jakarta.persistence.EntityManager");
 
+    private static final int MAX_CAUSES = 20;
+
     private final LockedMethods methods;
     private final ObjectProvider<RaftLockClient> client;
     private final RunningCalls runningCalls;
-    private final @Nullable PersistenceContexts persistenceContexts;
-    private final @Nullable FinishedTransactionWarning finishedTransactions =
-            HAS_TRANSACTIONS ? new FinishedTransactionWarning() : null;
+    private final boolean isStrict;
 
     LockedInterceptor(
             LockedMethods methods,
             ObjectProvider<RaftLockClient> client,
             RunningCalls runningCalls,
-            boolean freshPersistenceContext) {
+            boolean isStrict) {
         this.methods = methods;
         this.client = client;
         this.runningCalls = runningCalls;
-        this.persistenceContexts =
-                HAS_JPA ? new PersistenceContexts(freshPersistenceContext) : null;
+        this.isStrict = isStrict;
     }
 
     static boolean isPresent(String className) {
@@ -70,7 +74,6 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     @Override
-    @SuppressWarnings("try") // the resource is there to be closed
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         LockedMethod method = methodOf(invocation);
         if (isLeftToInnerProxy(method, invocation)) {
@@ -78,39 +81,43 @@ final class LockedInterceptor implements MethodInterceptor {
         }
         runningCalls.requireOpen(invocation);
         LockRequest request = requestOf(invocation);
-        if (finishedTransactions != null) {
-            finishedTransactions.check(invocation);
+        // Under the same lock, the outer call has dealt with what is older than the lock.
+        boolean isNested = Hold.blocking(request, Hold.running()) != null;
+        LockedCall call =
+                new LockedCall(
+                        invocation,
+                        method.result(),
+                        HAS_JPA && !isNested
+                                ? new PersistenceContexts(invocation, isStrict)
+                                : null);
+        LockedToken.Body locked = () -> acquireAndRun(method, request, call, invocation);
+        return HAS_TRANSACTIONS
+                ? EndedTransaction.runOutside(invocation, locked)
+                : locked.proceed();
+    }
+
+    private @Nullable Object acquireAndRun(
+            LockedMethod method, LockRequest request, LockedCall call, MethodInvocation invocation)
+            throws Throwable {
+        Hold hold = Reentrancy.acquire(method, request);
+        if (hold == null) {
+            return method.result() == ResultKind.FUTURE
+                    ? CompletableFuture.completedFuture(null)
+                    : null;
         }
-        // Inside the same lock, the caller has to see what the method changes.
-        boolean isNested = Hold.isBlockedByThisThread(request);
-        try (Scope snapshot =
-                        !HAS_TRANSACTIONS || isNested
-                                ? () -> {}
-                                : StaleSnapshotWarning.enter(invocation);
-                Scope context =
-                        persistenceContexts == null || isNested
-                                ? () -> {}
-                                : persistenceContexts.enter(invocation)) {
-            Hold hold = Reentrancy.acquire(method, request);
-            if (hold == null) {
-                return method.result() == ResultKind.FUTURE
-                        ? CompletableFuture.completedFuture(null)
-                        : null;
+        try {
+            return switch (method.result()) {
+                case VALUE -> run(hold, call, invocation, invocation::proceed);
+                case STREAM, ANY ->
+                        run(hold, call, invocation, () -> Streams.buffer(invocation.proceed()));
+                case FUTURE -> runAsync(hold, call, invocation);
+            };
+        } catch (RuntimeException failure) {
+            if (!hold.hasCommitted() || !LateLoss.isOfLock(failure)) {
+                throw failure;
             }
-            try {
-                return switch (method.result()) {
-                    case VALUE -> run(hold, invocation, invocation::proceed);
-                    case STREAM ->
-                            run(hold, invocation, () -> Streams.buffer(invocation.proceed()));
-                    case FUTURE -> runAsync(hold, invocation);
-                };
-            } catch (RuntimeException failure) {
-                if (!hold.hasCommitted() || !LateLoss.isOfLock(failure)) {
-                    throw failure;
-                }
-                LateLoss.report(failure, invocation);
-                return null;
-            }
+            LateLoss.report(failure, invocation);
+            return null;
         }
     }
 
@@ -129,11 +136,12 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     @SuppressWarnings("try") // the resource is there to be closed
-    private @Nullable Object run(Hold hold, MethodInvocation invocation, LockedToken.Body body)
+    private @Nullable Object run(
+            Hold hold, LockedCall call, MethodInvocation invocation, LockedToken.Body body)
             throws Throwable {
         Object result;
         try {
-            result = call(hold, invocation, body);
+            result = enter(hold, invocation, body);
         } catch (Throwable thrown) {
             try (Scope end = hold::release) {
                 throw thrown;
@@ -142,12 +150,23 @@ final class LockedInterceptor implements MethodInterceptor {
         try {
             hold.release();
         } catch (LockLostException lost) {
-            LateLoss.report(lost, invocation);
+            if (call.hasCommittedGuarded(hold)) {
+                logHarmless(lost);
+            } else {
+                LateLoss.report(lost, invocation);
+            }
         }
         return result;
     }
 
-    private @Nullable Object call(Hold hold, MethodInvocation invocation, LockedToken.Body body)
+    /** The fence has kept later holders waiting until the commit. */
+    private static void logHarmless(Throwable lost) {
+        LOG.warn(
+                "a guarded transaction has committed, but its lock's release failed: {}",
+                lost.toString());
+    }
+
+    private @Nullable Object enter(Hold hold, MethodInvocation invocation, LockedToken.Body body)
             throws Throwable {
         NestedAsyncCalls.requireNotRefused(invocation);
         // The call also counts as running while its future or its caller's transaction does.
@@ -155,21 +174,46 @@ final class LockedInterceptor implements MethodInterceptor {
         if (HAS_TRANSACTIONS) {
             ReleaseAfterTransaction.registerIfJoined(hold, invocation);
         }
-        return hold.run(body);
+        try {
+            return hold.run(body);
+        } catch (RuntimeException failure) {
+            throw explain(failure, hold);
+        }
+    }
+
+    /** The database disconnects a holder that idles past its time limit: that is a lost lock. */
+    private static RuntimeException explain(RuntimeException failure, Hold hold) {
+        if (hold.timeLimit() == null || hold.hasCommitted() || !isOfDatabase(failure)) {
+            return failure;
+        }
+        try {
+            hold.requireHeld();
+            return failure;
+        } catch (LockLostException lost) {
+            lost.addSuppressed(failure);
+            return lost;
+        }
+    }
+
+    private static boolean isOfDatabase(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(SQLException.class::isInstance);
     }
 
     @SuppressWarnings("try") // the resource is there to be closed
-    private Object runAsync(Hold hold, MethodInvocation invocation) throws Throwable {
+    private Object runAsync(Hold hold, LockedCall call, MethodInvocation invocation)
+            throws Throwable {
         CompletableFuture<Void> work = new CompletableFuture<>();
         hold.continuesWith(work);
         try {
-            Object returned = call(hold, invocation, invocation::proceed);
+            Object returned = enter(hold, invocation, invocation::proceed);
             CompletionStage<?> task =
                     (CompletionStage<?>)
                             Objects.requireNonNull(
                                     returned, "the method returned null instead of a future");
             NestedAsyncCalls.requireIndependent(task, hold);
-            return releaseAfter(task, hold, work);
+            return releaseAfter(task, hold, work, call.hasCommittedGuarded(hold));
         } catch (Throwable thrown) {
             // Throwable: whatever ends the method, the lock has to be released.
             work.complete(null);
@@ -180,7 +224,10 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     private static CompletableFuture<Object> releaseAfter(
-            CompletionStage<?> task, Hold hold, CompletableFuture<Void> work) {
+            CompletionStage<?> task,
+            Hold hold,
+            CompletableFuture<Void> work,
+            boolean isLossHarmless) {
         CompletableFuture<Object> result = new CompletableFuture<>();
         task.whenComplete(
                 (value, failure) -> {
@@ -190,9 +237,12 @@ final class LockedInterceptor implements MethodInterceptor {
                             (released, lost) -> {
                                 if (failure != null) {
                                     result.completeExceptionally(failure);
-                                } else if (lost != null) {
+                                } else if (lost != null && !isLossHarmless) {
                                     result.completeExceptionally(lost);
                                 } else {
+                                    if (lost != null) {
+                                        logHarmless(lost);
+                                    }
                                     result.complete(value);
                                 }
                             });

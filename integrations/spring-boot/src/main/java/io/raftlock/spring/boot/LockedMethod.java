@@ -18,11 +18,13 @@ import java.util.stream.Stream;
  * A method with {@link Locked}, and what that says.
  *
  * @param maxWait null for no limit
+ * @param maxHold null for no limit
  */
 record LockedMethod(
         List<LockNameTemplate> lockNames,
         LockKind kind,
         @Nullable Duration maxWait,
+        @Nullable Duration maxHold,
         AcquireOptions options,
         boolean skipIfTaken,
         ResultKind result,
@@ -62,6 +64,7 @@ record LockedMethod(
                 names,
                 LockKind.parse(method, names.size(), locked.mode(), permits, hasMinHold),
                 maxWait,
+                duration(method, "maxHold", locked.maxHold(), beanFactory),
                 options(method, locked, beanFactory),
                 locked.skipIfTaken(),
                 resultKind,

@@ -3,7 +3,6 @@ package io.raftlock.spring.boot;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.Environment;
 
 import java.time.Duration;
@@ -13,16 +12,11 @@ import java.time.Duration;
  *
  * @param maxWait How long a method waits for its lock if its annotation has neither maxWait nor
  *     skipIfTaken. Default: no limit.
- * @param freshPersistenceContext Whether a locked method gets a JPA persistence context of its own,
- *     so that it does not see entities that were read before the lock was acquired.
  * @param order Order of the advice that acquires the lock. Default: inside retries, and outside
  *     transactions and caches.
  */
 @ConfigurationProperties(LockedProperties.PREFIX)
-record LockedProperties(
-        @Nullable Duration maxWait,
-        @DefaultValue("false") boolean freshPersistenceContext,
-        @Nullable Integer order) {
+record LockedProperties(@Nullable Duration maxWait, @Nullable Integer order) {
     static final String PREFIX = "raft-lock.locked";
 
     LockedProperties {

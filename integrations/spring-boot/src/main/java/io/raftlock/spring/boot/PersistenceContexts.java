@@ -1,140 +1,159 @@
 package io.raftlock.spring.boot;
 
 import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
 
 import org.aopalliance.intercept.MethodInvocation;
-import org.hibernate.engine.spi.SessionImplementor;
-import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.orm.jpa.EntityManagerFactoryUtils;
+import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Keeps entities that were read before a lock was acquired away from the locked method, or warns of
- * them. JPA returns such an entity as it was, whatever the last holder has written since.
+ * The JPA entities that one call finds in place when it gets its lock. JPA returns such an entity
+ * as it was read, whatever other holders have written since. So these are brought up to date, and
+ * the call is refused if it changes one for which that is impossible. Used by the call's thread.
  */
 final class PersistenceContexts {
-    private static final Logger LOG = LoggerFactory.getLogger(PersistenceContexts.class);
     private static final boolean HAS_HIBERNATE =
             LockedInterceptor.isPresent("org.hibernate.engine.spi.SessionImplementor");
 
-    private final boolean isFresh;
-    private final AtomicBoolean hasWarnedOfView = new AtomicBoolean();
-    private final Set<String> warnedMethods = ConcurrentHashMap.newKeySet();
+    /** Entities that are older than the lock. */
+    interface Watch {
+        /** Compares them with their rows, and updates those that it can. */
+        default void refresh() {}
 
-    PersistenceContexts(boolean isFresh) {
-        this.isFresh = isFresh;
-    }
+        /** Throws if the method has changed what is out of date. */
+        default void check() {}
 
-    /** Prepares a call, before it waits for its lock. */
-    LockedInterceptor.Scope enter(MethodInvocation invocation) {
-        Map<EntityManagerFactory, EntityManagerHolder> open = openContexts();
-        if (open.isEmpty()) {
-            return () -> {};
+        /** Throws if a flush would overwrite a row that the method has not seen. */
+        default void beforeFlush() {}
+
+        /** As {@link #check}, once the method has ended. */
+        default void finish() {
+            check();
+            beforeFlush();
         }
-        String method = ClassUtils.getQualifiedMethodName(invocation.getMethod());
-        if (TransactionSynchronizationManager.isSynchronizationActive()
-                || TransactionSynchronizationManager.isActualTransactionActive()) {
-            // The context belongs to the caller's transaction, and cannot be replaced.
-            if (ReleaseAfterTransaction.joinsCurrentTransaction(invocation)
-                    && open.values().stream().anyMatch(PersistenceContexts::mayHaveEntities)
-                    && warnedMethods.add(method)) {
-                LOG.warn(
-                        "@Locked method {} joins a transaction that has read JPA entities before"
-                                + " the lock was acquired, so it may overwrite updates; begin the"
-                                + " transaction in the locked method, or flush and then refresh"
-                                + " the entities there",
-                        method);
-            }
-            return () -> {};
+    }
+
+    private final MethodInvocation invocation;
+    private final boolean isStrict;
+    private final List<EntityManager> callers = bound();
+    private final List<Watch> watches = new ArrayList<>();
+
+    /** Looks at the caller's contexts, before a transaction is suspended or the lock is awaited. */
+    PersistenceContexts(MethodInvocation invocation, boolean isStrict) {
+        this.invocation = invocation;
+        this.isStrict = isStrict;
+        if (!TransactionSynchronizationManager.isSynchronizationActive()
+                && !TransactionSynchronizationManager.isActualTransactionActive()
+                && OpenTransaction.managerOfEnded() == null) {
+            callers.stream()
+                    .filter(PersistenceContexts::isHibernate)
+                    .forEach(context -> HibernateSessions.releaseConnection(context));
         }
-        if (isFresh) {
-            return replace(open);
-        }
-        if (!hasWarnedOfView.getAndSet(true)) {
-            LOG.warn(
-                    "@Locked method {} shares its caller's JPA persistence context, so it may"
-                            + " overwrite updates with entities that were read before the lock was"
-                            + " acquired; set raft-lock.locked.fresh-persistence-context=true or"
-                            + " spring.jpa.open-in-view=false",
-                    method);
-        }
-        return () -> {};
     }
 
-    private static Map<EntityManagerFactory, EntityManagerHolder> openContexts() {
-        Map<EntityManagerFactory, EntityManagerHolder> open = new LinkedHashMap<>();
-        TransactionSynchronizationManager.getResourceMap()
-                .forEach(
-                        (key, value) -> {
-                            // Subclasses belong to Hibernate's native transaction manager.
-                            if (key instanceof EntityManagerFactory factory
-                                    && value.getClass() == EntityManagerHolder.class) {
-                                open.put(factory, (EntityManagerHolder) value);
-                            }
-                        });
-        return open;
-    }
-
-    private static boolean mayHaveEntities(EntityManagerHolder context) {
-        return !HAS_HIBERNATE || Sessions.mayHaveEntities(context.getEntityManager());
-    }
-
-    private static LockedInterceptor.Scope replace(
-            Map<EntityManagerFactory, EntityManagerHolder> open) {
-        Map<EntityManagerFactory, EntityManagerHolder> fresh = new LinkedHashMap<>();
-        open.forEach(
-                (factory, context) -> {
-                    if (HAS_HIBERNATE) {
-                        Sessions.releaseConnection(context.getEntityManager());
-                    }
-                    fresh.put(factory, new EntityManagerHolder(factory.createEntityManager()));
-                });
-        fresh.forEach(PersistenceContexts::rebind);
-        return () -> {
-            open.forEach(PersistenceContexts::rebind);
-            for (EntityManagerHolder context : fresh.values()) {
-                EntityManagerFactoryUtils.closeEntityManager(context.getEntityManager());
-            }
-        };
-    }
-
-    private static void rebind(EntityManagerFactory factory, EntityManagerHolder context) {
-        TransactionSynchronizationManager.unbindResourceIfPossible(factory);
-        TransactionSynchronizationManager.bindResource(factory, context);
-    }
-
-    /** What needs Hibernate. */
-    private static final class Sessions {
-        static boolean mayHaveEntities(EntityManager entities) {
-            return !(entities.getDelegate() instanceof SessionImplementor session)
-                    || session.getStatistics().getEntityCount() > 0;
-        }
-
-        /**
-         * Returns an idle session's connection to the pool; it takes another when it needs one.
-         * Otherwise the requests that wait for the lock could keep all connections from its holder.
-         */
-        static void releaseConnection(EntityManager entities) {
-            if (entities.getDelegate() instanceof SessionImplementor session
-                    && !session.isJoinedToTransaction()) {
-                LogicalConnectionImplementor connection =
-                        session.getJdbcCoordinator().getLogicalConnection();
-                if (connection.isPhysicallyConnected()
-                        && !connection.getResourceRegistry().hasRegisteredResources()) {
-                    connection.manualDisconnect();
+    static List<EntityManager> bound() {
+        List<EntityManager> all = new ArrayList<>();
+        for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
+            if (resource instanceof EntityManagerHolder holder) {
+                try {
+                    all.add(holder.getEntityManager());
+                } catch (IllegalStateException stateless) {
+                    // Spring 7 has a holder without a context for Hibernate's stateless sessions.
                 }
             }
+        }
+        return all;
+    }
+
+    private static boolean isHibernate(EntityManager context) {
+        return HAS_HIBERNATE && HibernateSessions.isSession(context);
+    }
+
+    /** Prepares for the method's body. Closing the result checks what the body has changed. */
+    LockedInterceptor.Scope enter(boolean hasOwnTransaction) {
+        List<EntityManager> current = bound();
+        watches.clear();
+        for (EntityManager context : callers) {
+            boolean isShared = current.contains(context);
+            if (isHibernate(context)) {
+                watches.add(
+                        isShared
+                                ? HibernateSessions.shared(context, hasOwnTransaction)
+                                : HibernateSessions.suspended(context));
+            } else if (isShared && isStrict) {
+                throw new IllegalStateException(
+                        "@Locked method %s would share its caller's persistence context, which only Hibernate can bring up to date: turn off spring.jpa.open-in-view, and begin the transaction in the locked method"
+                                .formatted(method()));
+            }
+        }
+        if (!TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            for (EntityManager context : current) {
+                if (isHibernate(context)) {
+                    watches.addAll(
+                            HibernateSessions.detached(
+                                    context, callers, invocation.getArguments()));
+                }
+            }
+        }
+        refresh();
+        return () -> refusing(() -> watches.forEach(Watch::finish));
+    }
+
+    void refresh() {
+        refusing(() -> watches.forEach(Watch::refresh));
+    }
+
+    void check() {
+        refusing(() -> watches.forEach(Watch::check));
+    }
+
+    void beforeFlush() {
+        refusing(() -> watches.forEach(Watch::beforeFlush));
+    }
+
+    List<Watch> watches() {
+        return watches;
+    }
+
+    /** Keeps a refused transaction from committing, whoever catches the exception. */
+    private void refusing(Runnable step) {
+        try {
+            step.run();
+        } catch (Refusal refusal) {
+            RuntimeException failure =
+                    new ConcurrencyFailureException(
+                            "@Locked method %s %s".formatted(method(), refusal.getMessage()));
+            if (TransactionSynchronizationManager.isActualTransactionActive()
+                    && TransactionSynchronizationManager.isSynchronizationActive()) {
+                TransactionSynchronizationManager.registerSynchronization(new Veto(failure));
+            }
+            throw failure;
+        }
+    }
+
+    private String method() {
+        return ClassUtils.getQualifiedMethodName(invocation.getMethod());
+    }
+
+    /** Why a {@link Watch} refuses the call. The message continues the method's name. */
+    static final class Refusal extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Refusal(String message) {
+            super(message);
+        }
+    }
+
+    private record Veto(RuntimeException failure) implements TransactionSynchronization {
+        @Override
+        public void beforeCommit(boolean readOnly) {
+            throw failure;
         }
     }
 }

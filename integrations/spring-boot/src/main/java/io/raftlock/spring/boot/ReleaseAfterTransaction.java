@@ -3,7 +3,6 @@ package io.raftlock.spring.boot;
 import io.raftlock.client.LockLostException;
 
 import org.aopalliance.intercept.MethodInvocation;
-import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
@@ -38,13 +37,17 @@ final class ReleaseAfterTransaction implements TransactionSynchronization {
         }
     }
 
-    static boolean joinsCurrentTransaction(MethodInvocation invocation) {
-        if (!TransactionSynchronizationManager.isSynchronizationActive()
-                || !TransactionSynchronizationManager.isActualTransactionActive()) {
-            return false;
-        }
+    private static boolean joinsCurrentTransaction(MethodInvocation invocation) {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.isActualTransactionActive()
+                && wouldJoin(invocation);
+    }
+
+    /** Returns whether the method runs in its caller's transaction, if there is one. */
+    static boolean wouldJoin(MethodInvocation invocation) {
         Class<?> target = Objects.requireNonNull(invocation.getThis()).getClass();
-        TransactionAttribute attribute = attributeOf(invocation);
+        TransactionAttribute attribute =
+                ATTRIBUTES.getTransactionAttribute(invocation.getMethod(), target);
         if (attribute == null) {
             return true;
         }
@@ -56,11 +59,6 @@ final class ReleaseAfterTransaction implements TransactionSynchronization {
                             .equals(TransactionSynchronizationManager.getCurrentTransactionName());
             default -> true;
         };
-    }
-
-    static @Nullable TransactionAttribute attributeOf(MethodInvocation invocation) {
-        Class<?> target = Objects.requireNonNull(invocation.getThis()).getClass();
-        return ATTRIBUTES.getTransactionAttribute(invocation.getMethod(), target);
     }
 
     /** Throws if a lock that the current transaction holds was lost. */

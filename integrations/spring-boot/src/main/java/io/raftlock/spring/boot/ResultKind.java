@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
 
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -22,7 +23,9 @@ enum ResultKind {
     /** The work has ended when the returned stream has been read. */
     STREAM,
     /** The work has ended when the returned future completes. */
-    FUTURE;
+    FUTURE,
+    /** The type is {@code Object} or a type variable, so only the result itself tells. */
+    ANY;
 
     /** Types whose work may never run or never end. By name, because Spring MVC is optional. */
     private static final Set<String> DEFERRED =
@@ -60,6 +63,14 @@ enum ResultKind {
 
     private static final Set<String> HTTP_ENTITY = Set.of("org.springframework.http.HttpEntity");
 
+    private static final ClassValue<Boolean> IS_DEFERRED =
+            new ClassValue<>() {
+                @Override
+                protected Boolean computeValue(Class<?> type) {
+                    return isDeferred(type) || isAnyOf(REACTIVE, type);
+                }
+            };
+
     /**
      * Classifies a return type.
      *
@@ -76,7 +87,41 @@ enum ResultKind {
         if (isDeferred(bodyOf(method, type)) || KotlinDetector.isSuspendingFunction(method)) {
             throw releasesTooEarly(method);
         }
-        return VALUE;
+        return type == Object.class ? ANY : VALUE;
+    }
+
+    /**
+     * Refuses a result of the kind {@link #ANY} whose work has not ended. The thread owns the lock,
+     * so nothing could release it later, and waiting for the work might mean waiting for the
+     * caller.
+     */
+    static void requireFinished(Method method, @Nullable Object result) {
+        if (result == null
+                || result instanceof BaseStream
+                || !IS_DEFERRED.get(result.getClass())
+                || (result instanceof Future && hasFinished(result))) {
+            return;
+        }
+        if (result instanceof Future<?> future) {
+            // Work that has not started must not run without the lock.
+            (future instanceof CompletableFuture<?> stage ? stage.toCompletableFuture() : future)
+                    .cancel(/* mayInterruptIfRunning= */ false);
+        }
+        throw new IllegalStateException(
+                "@Locked method %s has returned a %s, whose work would continue without the lock: declare the return type as CompletableFuture, or finish the work in the method"
+                        .formatted(
+                                ClassUtils.getQualifiedMethodName(method),
+                                result.getClass().getName()));
+    }
+
+    /** Returns whether a result that has been accepted leaves no work to be done. */
+    static boolean hasFinished(@Nullable Object result) {
+        // A minimal stage, as from completedStage, is a future that does not support isDone.
+        return result instanceof CompletableFuture<?> future
+                ? future.toCompletableFuture().isDone()
+                : result instanceof Future<?> other
+                        ? other.isDone()
+                        : !(result instanceof CompletionStage || result instanceof BaseStream);
     }
 
     /** Reports the types with deferred work that {@link #of} accepts. */

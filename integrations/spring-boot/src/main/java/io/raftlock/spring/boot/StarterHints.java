@@ -15,6 +15,7 @@ final class StarterHints implements RuntimeHintsRegistrar {
     private static final List<String> OPTIONAL_CLASSES =
             List.of(
                     MyBatisSessions.HOLDER,
+                    TransactionConnections.HOLDER,
                     "jakarta.persistence.EntityManager",
                     "org.hibernate.engine.spi.SessionImplementor",
                     "org.springframework.orm.jpa.EntityManagerHolder",

@@ -3,6 +3,7 @@ package io.raftlock.spring.boot;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.FencingToken;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -39,6 +40,16 @@ final class ThreadHeldLock implements HeldLock {
     @Override
     public void requireHeld() {
         FencingToken unused = token();
+    }
+
+    @Override
+    public boolean isReentered() {
+        return lock.holdCount() > 1;
+    }
+
+    @Override
+    public void extend(Duration time) {
+        lock.extend(time);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftlock.spring.boot;
 
 import io.raftlock.client.FencingToken;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,6 +51,11 @@ final class ThreadHeldPermit implements HeldLock {
     @Override
     public void requireHeld() {
         permit.requireHeld();
+    }
+
+    @Override
+    public void extend(Duration time) {
+        permit.extend(time);
     }
 
     @Override

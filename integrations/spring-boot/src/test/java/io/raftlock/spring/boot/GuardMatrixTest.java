@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.guard.NoSuchRowException;
-import io.raftlock.client.guard.TableGuard;
 import io.raftlock.harness.host.Await;
 import io.raftlock.spring.boot.DatabaseServer.Schema;
 
@@ -18,7 +17,6 @@ import org.apache.ibatis.annotations.Update;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,8 +25,6 @@ import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -44,7 +40,6 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionTemplate;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -184,8 +179,9 @@ class GuardMatrixTest {
         JdbcTemplate jdbc = open(server, key);
         Runnable guard = () -> LockedGuards.raiseFenceOrThrow(jdbc, key.guard(), key.value());
 
-        overtake(server, access, key, guard);
+        CompletableFuture<Void> first = overtake(server, access, key, guard);
 
+        assertThat(first).succeedsWithin(BOUND);
         assertThat(balance(jdbc, key)).isEqualTo(157);
     }
 
@@ -195,8 +191,9 @@ class GuardMatrixTest {
             DatabaseServer server, Access access, AccountKey key) {
         JdbcTemplate jdbc = open(server, key);
 
-        overtake(server, access, key, () -> {});
+        CompletableFuture<Void> first = overtake(server, access, key, () -> {});
 
+        assertThatThrownBy(first::get).hasCauseInstanceOf(LockLostException.class);
         assertThat(balance(jdbc, key)).isIn(107L, 150L);
     }
 
@@ -266,30 +263,8 @@ class GuardMatrixTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    @ExtendWith(OutputCaptureExtension.class)
-    void aTableGuardWarnsWhereItCannotDetectAnOldSnapshot(
-            DatabaseServer server, CapturedOutput output) throws SQLException {
-        JdbcTemplate jdbc = open(server, AccountKey.NUMERIC);
-        TableGuard guard = new TableGuard();
-        try (Connection connection = jdbc.getDataSource().getConnection()) {
-            guard.createTable(connection);
-        }
-        Runnable call = () -> bank(server).run(() -> LockedGuards.check(jdbc, guard));
-        String warning = "uses a TableGuard in its caller's transaction";
-
-        call.run();
-        bank(server).run(call);
-        assertThat(output.getAll()).doesNotContain(warning);
-
-        new TransactionTemplate(application(server).getBean(JpaTransactionManager.class))
-                .executeWithoutResult(transaction -> call.run());
-        assertThat(output.getAll().contains(warning)).isEqualTo(server == DatabaseServer.MARIADB);
-    }
-
     /** Commits a deposit of 50, whose holder is paused past its lease, and one of 7 meanwhile. */
-    private static void overtake(
+    private static CompletableFuture<Void> overtake(
             DatabaseServer server, Access access, AccountKey key, Runnable guard) {
         Bank bank = bank(server);
         Schema schema = application(server).getBean(Schema.class);
@@ -319,7 +294,7 @@ class GuardMatrixTest {
             resumed.complete(null);
         }
         assertThat(second).succeedsWithin(BOUND);
-        assertThatThrownBy(first::get).hasCauseInstanceOf(LockLostException.class);
+        return first;
     }
 
     private static JdbcTemplate open(DatabaseServer server, AccountKey key) {

@@ -21,7 +21,7 @@ final class Lease {
 
     /** Returns the lease of the innermost locked method of this thread. */
     static Lease current() {
-        return new Lease(Hold.running().get(Hold.running().size() - 1));
+        return new Lease(Hold.innermost());
     }
 
     /** Returns when the client knows of the loss. Call it on the method's thread. */

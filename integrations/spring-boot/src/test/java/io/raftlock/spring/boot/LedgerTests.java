@@ -50,6 +50,7 @@ abstract class LedgerTests {
     @EnableRetry
     @Import({
         Propagations.class,
+        GenericResultsTest.Template.class,
         TransactionMatrixTest.Callers.class,
         AsyncResultsTest.Jobs.class,
         RetryOrderTest.Attempts.class

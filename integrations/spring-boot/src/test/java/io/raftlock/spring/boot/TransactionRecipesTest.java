@@ -14,7 +14,6 @@ import io.raftlock.harness.host.SourceTree;
 
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.PersistenceContext;
 import jakarta.persistence.PostLoad;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -31,15 +29,12 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.retry.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
@@ -53,7 +48,6 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -87,10 +81,8 @@ import javax.sql.DataSource;
             "spring.autoconfigure.exclude=",
             "spring.jpa.hibernate.ddl-auto=none",
             "spring.datasource.hikari.maximum-pool-size=4",
-            "raft-lock.locked.max-wait=2m",
-            "raft-lock.locked.fresh-persistence-context=true"
+            "raft-lock.locked.max-wait=2m"
         })
-@ExtendWith(OutputCaptureExtension.class)
 @Timeout(180)
 class TransactionRecipesTest {
     private static final Duration BOUND = Duration.ofMinutes(2);
@@ -145,16 +137,6 @@ class TransactionRecipesTest {
         public void deposit(long id, long amount) {
             LockedGuards.raiseFenceOrThrow(jdbc, accounts, id);
             Account account = entities.find(Account.class, id);
-            account.setBalance(account.getBalance() + amount);
-        }
-
-        @Locked("accounts/#{#id}")
-        @Transactional
-        public void depositInCallersTransaction(long id, long amount) {
-            LockedGuards.raiseFenceOrThrow(jdbc, accounts, id);
-            Account account = entities.find(Account.class, id);
-            entities.flush();
-            entities.refresh(account);
             account.setBalance(account.getBalance() + amount);
         }
 
@@ -218,11 +200,6 @@ class TransactionRecipesTest {
             bank.deposit(1, 1);
             assertThat(bank.find(1)).as("from the request's own context").isSameAs(before);
         }
-    }
-
-    static class Plain {
-        @Locked("plain")
-        public void run() {}
     }
 
     @Configuration
@@ -313,7 +290,7 @@ class TransactionRecipesTest {
         manager.setTransactionExecutionListeners(new ArrayList<>(usual));
         manager.addListener(pause);
         try {
-            assertLost(overtake(recipe));
+            assertThat(overtake(recipe)).succeedsWithin(BOUND);
         } finally {
             manager.setTransactionExecutionListeners(usual);
         }
@@ -335,55 +312,27 @@ class TransactionRecipesTest {
     }
 
     @Test
-    void aSharedPersistenceContextIsWarnedOfOnce(CapturedOutput output) {
-        EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
-        try (EntityManager view = factory.createEntityManager()) {
-            TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
-            new ApplicationContextRunner()
-                    .withConfiguration(AutoConfigurations.of(RaftLockAutoConfiguration.class))
-                    .withPropertyValues(TestNode.property())
-                    .withBean(Plain.class)
-                    .run(
-                            other -> {
-                                other.getBean(Plain.class).run();
-                                other.getBean(Plain.class).run();
-                            });
-        } finally {
-            TransactionSynchronizationManager.unbindResource(factory);
-        }
-
-        assertThat(output.getOut())
-                .containsOnlyOnce("set raft-lock.locked.fresh-persistence-context=true");
+    void theFormerPropertyDoesNotStopAnApplication() {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(RaftLockAutoConfiguration.class))
+                .withPropertyValues(
+                        TestNode.property(), "raft-lock.locked.fresh-persistence-context=true")
+                .run(other -> assertThat(other).hasNotFailed());
     }
 
     @Test
-    void aCallersTransactionIsWarnedOfOnlyIfItHasReadEntities(CapturedOutput output) {
-        TransactionTemplate caller = context.getBean(TransactionTemplate.class);
-        String warning = "joins a transaction that has read JPA entities";
-
-        caller.executeWithoutResult(transaction -> bank.deposit(1, 1));
-        assertThat(output.getOut()).doesNotContain(warning);
-
-        caller.executeWithoutResult(transaction -> bank.deposit(bank.find(1).id, 1));
-        assertThat(output.getOut()).contains(warning);
-    }
-
-    /** Each method gets its own warning, whichever of these tests runs first. */
-    @Test
-    void aRefreshKeepsTheWritesOfOthersAndOfItsOwnTransaction(CapturedOutput output) {
+    void aCallersTransactionKeepsTheWritesOfOthersAndItsOwn() {
         TransactionTemplate caller = context.getBean(TransactionTemplate.class);
 
         caller.executeWithoutResult(
                 transaction -> {
                     long id = bank.find(1).id;
                     deposit(Recipe.JPA, 50).join();
-                    bank.depositInCallersTransaction(id, 1);
-                    bank.depositInCallersTransaction(id, 2);
+                    bank.deposit(id, 1);
+                    bank.deposit(id, 2);
                 });
 
         assertThat(balance()).isEqualTo(153);
-        assertThat(output.getOut())
-                .containsOnlyOnce("depositInCallersTransaction joins a transaction");
     }
 
     @Test
@@ -397,7 +346,7 @@ class TransactionRecipesTest {
                                 .matcher(Files.readString(PAGE))
                                 .results()
                                 .map(block -> block.group(1)))
-                .hasSize(5)
+                .hasSize(4)
                 .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block));
     }
 

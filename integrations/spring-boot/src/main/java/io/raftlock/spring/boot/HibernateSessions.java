@@ -1,0 +1,96 @@
+package io.raftlock.spring.boot;
+
+import jakarta.persistence.EntityManager;
+
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
+import org.hibernate.resource.transaction.spi.TransactionStatus;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** The way from JPA to the classes that need Hibernate, and are loaded only if it is present. */
+final class HibernateSessions {
+    private HibernateSessions() {}
+
+    static boolean isSession(EntityManager context) {
+        return context.getDelegate() instanceof SessionImplementor;
+    }
+
+    static SessionImplementor of(EntityManager context) {
+        return (SessionImplementor) context.getDelegate();
+    }
+
+    static boolean canCommit(SessionImplementor session) {
+        return session.getTransactionCoordinator().getTransactionDriverControl().getStatus()
+                == TransactionStatus.ACTIVE;
+    }
+
+    static PersistenceContexts.Watch shared(EntityManager context, boolean hasOwnTransaction) {
+        return new SharedEntities(context, hasOwnTransaction);
+    }
+
+    static PersistenceContexts.Watch suspended(EntityManager context) {
+        return new SuspendedEntities(of(context));
+    }
+
+    /** Finds the entities among the arguments, or in their collections, that no context manages. */
+    static List<PersistenceContexts.Watch> detached(
+            EntityManager context, List<EntityManager> callers, @Nullable Object[] arguments) {
+        SessionImplementor session = of(context);
+        List<KnownEntity> found = new ArrayList<>();
+        for (Object entity : loadedObjects(arguments)) {
+            EntityPersister persister =
+                    session.getFactory()
+                            .getMappingMetamodel()
+                            .findEntityDescriptor(entity.getClass());
+            if (persister != null
+                    && !manages(context, entity)
+                    && callers.stream().noneMatch(other -> manages(other, entity))) {
+                Object id = persister.getIdentifier(entity, session);
+                if (id != null) {
+                    found.add(new KnownEntity(session, persister, id, entity));
+                }
+            }
+        }
+        return found.isEmpty() ? List.of() : List.of(new DetachedArguments(session, found));
+    }
+
+    private static List<Object> loadedObjects(@Nullable Object[] arguments) {
+        List<Object> all = new ArrayList<>();
+        for (Object argument : arguments) {
+            if (argument instanceof Collection<?> many && Hibernate.isInitialized(many)) {
+                all.addAll(
+                        loadedObjects(
+                                many.stream().filter(e -> !(e instanceof Collection)).toArray()));
+            } else if (argument != null && Hibernate.isInitialized(argument)) {
+                all.add(Hibernate.unproxy(argument));
+            }
+        }
+        return all;
+    }
+
+    private static boolean manages(EntityManager context, Object entity) {
+        return isSession(context) && of(context).getPersistenceContext().isEntryFor(entity);
+    }
+
+    /**
+     * Returns an idle session's connection to the pool; it takes another when it needs one.
+     * Otherwise the requests that wait for the lock could keep all connections from its holder.
+     */
+    static void releaseConnection(EntityManager context) {
+        SessionImplementor session = of(context);
+        if (!session.isJoinedToTransaction()) {
+            LogicalConnectionImplementor connection =
+                    session.getJdbcCoordinator().getLogicalConnection();
+            if (connection.isPhysicallyConnected()
+                    && !connection.getResourceRegistry().hasRegisteredResources()) {
+                connection.manualDisconnect();
+            }
+        }
+    }
+}
