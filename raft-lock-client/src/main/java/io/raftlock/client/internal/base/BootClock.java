@@ -19,10 +19,6 @@ import java.util.function.LongSupplier;
  * Without an uptime, this is the plain monotonic clock.
  */
 public final class BootClock {
-    /** The clock of all clients in this process. */
-    public static final BootClock SYSTEM =
-            new BootClock(System::nanoTime, System::currentTimeMillis, BootClock::readProcUptime);
-
     /**
      * How often the wall clock is read at most. The kernel takes far longer than this to suspend
      * and resume, with the monotonic clock running, so the first call after a suspend notices it.
@@ -34,6 +30,10 @@ public final class BootClock {
 
     private static final int MAX_READS = 10;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** The clock of all clients in this process. Its constructor needs the constants above. */
+    public static final BootClock SYSTEM =
+            new BootClock(System::nanoTime, System::currentTimeMillis, BootClock::readProcUptime);
 
     /** The time since the machine was started, including suspends. */
     public interface Uptime {
@@ -80,6 +80,11 @@ public final class BootClock {
     public long suspendedNanos() {
         long unused = nanoTime();
         return suspendedNanos;
+    }
+
+    /** Whether the uptime could be read, without which no suspend is counted. */
+    synchronized boolean countsSuspends() {
+        return uptimeOffsetNanos != null;
     }
 
     private long wallOffsetAt(long nowNanos) {

@@ -130,6 +130,12 @@ class BootClockTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    void theClockOfTheProcessCountsSuspendsOnLinux() {
+        assertThat(BootClock.SYSTEM.countsSuspends()).isTrue();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
     void anInterruptedThreadReadsTheUptimeOfLinuxInNanoseconds() throws Exception {
         long beforeNanos = BootClock.readProcUptime();
         Thread.sleep(50);
