@@ -43,6 +43,10 @@ final class ClusterFolder {
             admin-address: "%4$s:7501"
             api-address: "%4$s:7601"
 
+            # For Redis clients, once redis-address is set: as many databases as Redis has.
+            redis:
+              databases: 16
+
             # error, warn, info or debug. A change takes effect without a restart.
             log-level: info
 

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.raftlock.server.config.ConfigKeys;
 import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.server.tls.OpenSsl;
@@ -42,7 +44,11 @@ class InitCommandTest {
     }
 
     private ServerConfig node(String host) {
-        return ConfigLoader.load(out().resolve("nodes/" + host + "/node.yaml"));
+        return wholeNode(host).server();
+    }
+
+    private NodeConfig wholeNode(String host) {
+        return ConfigLoader.of(out().resolve("nodes/" + host + "/node.yaml")).node();
     }
 
     private List<Path> filesIn(String directory) throws IOException {
@@ -67,6 +73,7 @@ class InitCommandTest {
             NodeTls.checkHost(config.tls().orElseThrow(), "locks.example");
         }
         assertThat(node("fd00::3").nodeId()).isEqualTo("n3");
+        assertThat(wholeNode("fd00::3").get(ConfigKeys.REDIS_DATABASES)).isEqualTo(16);
         assertThat(out().resolve("client/endpoints"))
                 .hasContent("lock_1.example:7401,10.0.0.2:7401,[fd00::3]:7401");
         assertThat(program.out()).contains("raft-lock users grant", "[fd00::3]:node");

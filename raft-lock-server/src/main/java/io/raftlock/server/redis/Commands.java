@@ -158,6 +158,12 @@ final class Commands {
     Task parse(List<String> words, String nextCommand, long arrivalNanos) {
         String command = Words.upper(words.get(0));
         if (multi.isOpen() && !COMMANDS_ENDING_MULTI.contains(command)) {
+            if (command.equals("SELECT")
+                    && !words.subList(1, words.size())
+                            .equals(List.of(Integer.toString(names.database())))) {
+                // A transaction cannot change the database, so EXEC will refuse this.
+                names = KeyNames.NO_DATABASE;
+            }
             return Task.done(multi.queue(command, words));
         }
         return KeyCalls.isCommand(command)
@@ -412,12 +418,12 @@ final class Commands {
     }
 
     private Task select(List<String> words) {
+        names = KeyNames.NO_DATABASE;
         Words.requireCount(words, 2, 2);
         long database = Words.integer(words.get(1));
         if (database < 0 || database >= shared.databases()) {
             throw Refusal.byPolicy(
-                    ("there is no database %d: use %s, or stop all Redis clients and set"
-                                    + " redis.databases (at most 16) on all nodes")
+                    "there is no database %d: use %s, or raise redis.databases (at most 16) on all nodes"
                             .formatted(
                                     database,
                                     shared.databases() == 1

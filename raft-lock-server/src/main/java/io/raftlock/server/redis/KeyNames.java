@@ -14,15 +14,25 @@ import java.util.HexFormat;
 record KeyNames(int database) {
     static final KeyNames DEFAULT = new KeyNames(0);
 
+    /**
+     * Refuses every key. Some clients carry on after a refused SELECT, and would otherwise take and
+     * delete the locks of another database.
+     */
+    static final KeyNames NO_DATABASE = new KeyNames(-1);
+
     private static final String BINARY_PREFIX = "redis-binary/";
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     /**
      * Returns the lock name for a key.
      *
-     * @throws Refusal if the name would be too long, or is reserved
+     * @throws Refusal if there is no database, or the name would be too long or is reserved
      */
     LockName lockNameOf(String key) {
+        if (equals(NO_DATABASE)) {
+            throw Refusal.byPolicy(
+                    "this connection has no database, because its SELECT was refused: select one below redis.databases when connecting, or raise that setting on all nodes");
+        }
         if (RedissonNames.isReceipt(key)) {
             throw Refusal.byPolicy(
                     "this key has the form of Redisson's unlock receipts, so it cannot name a lock: use another key");

@@ -20,6 +20,10 @@ final class ReplicaWait {
                             .formatted(command));
         }
         Words.requireCount(words, 3, 3);
+        long unusedReplicas = Words.integer(words.get(1));
+        if (Words.integer(words.get(2)) < 0) {
+            throw new Refusal("ERR timeout is negative");
+        }
         return new Reply.Int(0);
     }
 }

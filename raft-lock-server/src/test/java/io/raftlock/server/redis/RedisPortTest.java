@@ -152,7 +152,9 @@ class RedisPortTest {
                     HSET k f v                      | ERR unknown command 'HSET'
                     SUBSCRIBE news                  | ERR unknown command 'SUBSCRIBE'
                     CLUSTER SLOTS                   | no cluster mode
-                    SELECT 1                        | redis.databases
+                    WAIT x 0                        | not an integer
+                    WAIT 0 y                        | not an integer
+                    WAIT 0 -1                       | timeout is negative
                     SET k v NX                      | REFUSED a lock without an expiry
                     SETNX k v                       | redis.allow-no-expiry
                     SET k v NX EX 86401             | REFUSED an expiry of
@@ -165,6 +167,46 @@ class RedisPortTest {
     void whatIsNotServedIsRefusedWithoutEffect(String command, String why) throws IOException {
         assertThat(redis.run(command)).asString().startsWith("-").contains(why);
         assertThat(redis.run("EXISTS k")).isEqualTo(0L);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    SELECT 1            | raise redis.databases
+                    SELECT -1           | there is no database -1
+                    SELECT one          | not an integer
+                    SELECT              | wrong number
+                    MULTI;SELECT 1;EXEC | select the database when connecting
+                    """)
+    void aRefusedSelectLeavesTheConnectionWithoutADatabase(String commands, String why)
+            throws IOException {
+        String key = "zero:" + commands.replace(' ', '-');
+        assertThat(redis.run("SET " + key + " v NX PX 600000")).isEqualTo("+OK");
+        try (RespClient lost = RespClient.to(cluster, cluster.follower(2))) {
+            Object reply = "";
+            for (String command : commands.split(";", -1)) {
+                reply = lost.run(command);
+            }
+            assertThat(reply).asString().contains(why);
+
+            for (String use :
+                    List.of(
+                            "GET %s",
+                            "DEL %s",
+                            "WATCH %s",
+                            "SET %s-free v NX PX 600000",
+                            "RAFTLOCK.ACQUIRE %s-free v 600000 9",
+                            "EVAL return(redis.call('del',KEYS[1])) 1 %s")) {
+                assertThat(lost.run(use.formatted(key)))
+                        .asString()
+                        .startsWith("-REFUSED this connection has no database");
+            }
+
+            assertThat(lost.run("SELECT 0")).isEqualTo("+OK");
+            assertThat(lost.run("EXISTS " + key + " " + key + "-free")).isEqualTo(1L);
+        }
     }
 
     @Test
