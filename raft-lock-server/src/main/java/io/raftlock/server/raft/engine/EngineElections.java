@@ -3,8 +3,11 @@ package io.raftlock.server.raft.engine;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.Utils;
 
 import java.util.List;
@@ -91,6 +94,23 @@ public final class EngineElections implements ElectionControl {
         ((NodeImpl) node)
                 .getRpcService()
                 .timeoutNow(follower.getEndpoint(), request, timeoutMillis, null);
+    }
+
+    /**
+     * Whether this node could vote for the sender of a pre-vote request: it hears no leader, and
+     * neither its term nor its log is newer. Changes no term and no vote.
+     */
+    public boolean wouldVoteFor(RequestVoteRequest request) {
+        LogId candidatesLog = new LogId(request.getLastLogIndex(), request.getLastLogTerm());
+        return node.getNodeState().isActive()
+                && !hasLeader()
+                && request.getTerm() > term()
+                && candidatesLog.compareTo(lastLogId()) >= 0;
+    }
+
+    private LogId lastLogId() {
+        return ((LogManager) PrivateMember.LOG_MANAGER.get(node))
+                .getLastLogId(/* isFlush= */ false);
     }
 
     private boolean hasEndlessTimeout() {

@@ -53,9 +53,13 @@ public final class NodeInternals {
      * blocks.
      */
     public static boolean leads(String cluster, String peerId) {
+        return leads(find(cluster, peerId));
+    }
+
+    /** Returns the given node if it runs in this JVM, or null. */
+    public static @Nullable Node find(String cluster, String peerId) {
         PeerId peer = new PeerId();
-        Node node = peer.parse(peerId) ? NodeManager.getInstance().get(cluster, peer) : null;
-        return leads(node);
+        return peer.parse(peerId) ? NodeManager.getInstance().get(cluster, peer) : null;
     }
 
     /** Whether the node leads or is transferring leadership. Never blocks. */

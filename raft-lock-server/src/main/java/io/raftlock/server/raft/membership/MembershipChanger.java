@@ -334,7 +334,7 @@ public final class MembershipChanger implements AutoCloseable {
         // notice that a new member has caught up.
         group.propose(term, new Command.Stamp(), verdict -> {});
         // With a short log, as after a restore, the full margin would give an empty node a vote. It
-        // knows no members yet, so it would refuse every candidate.
+        // knows no members yet, so it could not be elected, and 0.5.0 would refuse every candidate.
         Node engine = group.node();
         engine.getOptions()
                 .setCatchupMargin((int) Math.min(CATCH_UP_ENTRIES, engine.getLastLogIndex() / 2));

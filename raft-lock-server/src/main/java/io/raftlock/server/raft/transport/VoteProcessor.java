@@ -1,5 +1,6 @@
 package io.raftlock.server.raft.transport;
 
+import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
@@ -7,6 +8,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.Message;
 
+import io.raftlock.server.raft.engine.EngineElections;
 import io.raftlock.server.raft.engine.NodeInternals;
 
 import java.util.concurrent.Executor;
@@ -19,6 +21,11 @@ import java.util.concurrent.Executor;
  * <p>A leader denies all pre-votes. On its own, the engine would grant them early in its term and
  * while a follower is slow to answer. With three nodes, a single follower that wrongly suspected a
  * failure could then depose the leader.
+ *
+ * <p>The engine denies a pre-vote to any candidate outside its own configuration, although that may
+ * be out of date. Raft requires a node to vote regardless of its configuration (section 4.1 of
+ * Ongaro's dissertation), so such pre-votes are granted here. The engine's binding votes already
+ * follow that rule. A removed node gains nothing: whoever knows of its removal has a newer log.
  */
 record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
         implements RpcProcessor<Message> {
@@ -26,9 +33,35 @@ record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
     @Override
     public void handleRequest(RpcContext context, Message message) {
         RequestVoteRequest request = (RequestVoteRequest) message;
-        engine.handleRequest(
-                request.getPreVote() ? new PreVoteContext(context, request, ties) : context,
-                request);
+        if (!request.getPreVote()) {
+            engine.handleRequest(context, request);
+            return;
+        }
+        PreVoteContext preVote = new PreVoteContext(context, request, ties);
+        if (isFromEligibleNewcomer(request)) {
+            preVote.sendResponse(answer(request, /* isGranted= */ true));
+        } else {
+            engine.handleRequest(preVote, request);
+        }
+    }
+
+    private static boolean isFromEligibleNewcomer(RequestVoteRequest request) {
+        Node node = NodeInternals.find(request.getGroupId(), request.getPeerId());
+        return node != null
+                && NodeInternals.voters(node).stream()
+                        .noneMatch(voter -> voter.toString().equals(request.getServerId()))
+                && new EngineElections(node).wouldVoteFor(request);
+    }
+
+    /**
+     * Returns an answer to a pre-vote that leaves the candidate's term unchanged. That term is one
+     * less than the term in the request.
+     */
+    private static RequestVoteResponse answer(RequestVoteRequest request, boolean isGranted) {
+        return RequestVoteResponse.newBuilder()
+                .setTerm(request.getTerm() - 1)
+                .setGranted(isGranted)
+                .build();
     }
 
     @Override
@@ -47,22 +80,11 @@ record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
         public void sendResponse(Object response) {
             boolean isGrant = response instanceof RequestVoteResponse vote && vote.getGranted();
             boolean isDenied = isGrant && (isLeader() || !ties.mayGrant(request));
-            context.sendResponse(isDenied ? denial() : response);
+            context.sendResponse(isDenied ? answer(request, /* isGranted= */ false) : response);
         }
 
         private boolean isLeader() {
             return NodeInternals.leads(request.getGroupId(), request.getPeerId());
-        }
-
-        /**
-         * Returns a denial that leaves the candidate's state unchanged. It carries the candidate's
-         * current term, which is one less than the term in a pre-vote request.
-         */
-        private RequestVoteResponse denial() {
-            return RequestVoteResponse.newBuilder()
-                    .setTerm(request.getTerm() - 1)
-                    .setGranted(false)
-                    .build();
         }
 
         @Override

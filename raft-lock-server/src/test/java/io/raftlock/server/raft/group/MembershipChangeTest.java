@@ -50,15 +50,15 @@ class MembershipChangeTest {
         return group;
     }
 
-    private static Membership membership(TestGroup group) {
+    static Membership membership(TestGroup group) {
         return group.leader().read(LockStateMachine::membership);
     }
 
-    private static List<String> voters(TestGroup group) {
+    static List<String> voters(TestGroup group) {
         return membership(group).voters().stream().map(MemberRecord::id).sorted().toList();
     }
 
-    private static MemberAddresses addresses(TestGroup group, String id) {
+    static MemberAddresses addresses(TestGroup group, String id) {
         Member member =
                 group.members.stream()
                         .filter(each -> each.id().equals(id))
@@ -67,7 +67,7 @@ class MembershipChangeTest {
         return new MemberAddresses(id, member.raftAddress(), member.clientAddress());
     }
 
-    private static Response change(TestGroup group, MembershipChange change) {
+    static Response change(TestGroup group, MembershipChange change) {
         Response answer = new Response.NotLeader("");
         while (answer instanceof Response.NotLeader) {
             CompletableFuture<Response> answered = new CompletableFuture<>();
@@ -80,7 +80,7 @@ class MembershipChangeTest {
         return answer;
     }
 
-    private static void startEmpty(TestGroup group, String id) {
+    static void startEmpty(TestGroup group, String id) {
         startEmpty(group, id, group.node(id, Formats.NEWEST));
     }
 
@@ -97,7 +97,7 @@ class MembershipChangeTest {
                 .start();
     }
 
-    private static void awaitVoters(TestGroup group, String... ids) {
+    static void awaitVoters(TestGroup group, String... ids) {
         TestGroup.await(
                 () -> voters(group).equals(List.of(ids)) && membership(group).steps().isEmpty(),
                 "voters " + List.of(ids) + ", not " + membership(group));

@@ -340,7 +340,7 @@ public final class TestGroup implements AutoCloseable {
     }
 
     /** Returns the node as the engine names it: one that was added has another incarnation. */
-    private PeerId peer(String id) {
+    PeerId peer(String id) {
         Endpoint address = JRaftUtils.getPeerId(address(id)).getEndpoint();
         return NodeManager.getInstance().getNodesByGroupId(cluster).stream()
                 .map(node -> node.getNodeId().getPeerId())
