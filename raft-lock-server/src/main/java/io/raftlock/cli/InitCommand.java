@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.netty.util.NetUtil;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.ServerConfig;
@@ -20,14 +21,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
@@ -145,9 +149,10 @@ final class InitCommand implements Callable<Integer> {
 
     private List<Member> members() {
         List<Member> members = new ArrayList<>();
+        Set<String> machines = new HashSet<>();
         for (String host : hosts) {
             HostPort raft = address(host, RAFT_PORT);
-            if (members.stream().anyMatch(member -> member.raft().equals(raft))) {
+            if (!machines.add(canonicalHost(raft))) {
                 throw new CommandException(
                         ExitCode.CANNOT_START,
                         "found host \"%s\" a second time, expected a machine for each node: to try a cluster on one machine, run bin/cluster start"
@@ -156,6 +161,12 @@ final class InitCommand implements Callable<Integer> {
             members.add(new Member("n" + (members.size() + 1), raft, address(host, CLIENT_PORT)));
         }
         return members;
+    }
+
+    /** Returns one text for all spellings of an IP address. Resolves no name. */
+    private static String canonicalHost(HostPort address) {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(address.host());
+        return literal == null ? address.host() : literal.getHostAddress();
     }
 
     private static HostPort address(String host, int port) {

@@ -153,6 +153,8 @@ class InitCommandTest {
                 "prod                       | HOST",
                 "a.example b.example        | cluster: found \"a.example\"",
                 "prod a b A                 | \"A\" a second time",
+                "prod fd00::3 fd00:0::03    | \"fd00:0::03\" a second time",
+                "prod 10.0.0.2 ::ffff:a00:2 | \"::ffff:a00:2\" a second time",
                 "prod a,b,c                 | expected a host name or an IP address",
                 "prod ..                    | expected a host name or an IP address",
                 "prod a --alias b/c         | expected a host name or an IP address",
