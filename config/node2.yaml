@@ -8,7 +8,7 @@ node-id: n2
 cluster: raft-lock
 
 # Authenticates operators, for example for member changes and backups. The same on all nodes.
-# This value is public, so choose your own. ${NAME} reads it from an environment variable.
+# This value is public, so it works only on loopback. ${NAME} reads one from an environment variable.
 admin-secret: only-for-this-machine
 
 # The Raft log, vote and snapshots. Relative to this file. Each node needs its own directory.

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
-import io.raftlock.server.config.AdminSecret;
-import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.raft.storage.DataDirectory;
 import io.raftlock.server.tls.LocalNodes;
 
@@ -51,15 +49,11 @@ class ServerCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"*abcdefgh", "&first abcdefgh", "!first abcdefgh"})
-    void aValueThatYamlShortensFailsButKeepsItsMeaning(String secret) throws IOException {
+    void aValueThatYamlShortensFails(String secret) throws IOException {
         assertThat(check("admin-secret: " + secret)).isEqualTo(2);
         assertThat(program.err())
                 .contains("node.yaml:1: admin-secret", "quotes")
                 .doesNotContain("abcdefgh");
-        assertThat(
-                        ConfigLoader.loadAdminSecret(folder.resolve("node.yaml"))
-                                .map(AdminSecret::value))
-                .hasValue("abcdefgh");
     }
 
     @Test

@@ -73,7 +73,9 @@ public final class ConfigLoader {
      * @throws ConfigException if the file cannot be read or its secret is wrong
      */
     public static Optional<AdminSecret> loadAdminSecret(@Nullable Path file) {
-        return of(file).read(values -> values.get(ConfigKeys.ADMIN_SECRET));
+        ConfigLoader loader = of(file);
+        loader.requireWholeSecret();
+        return loader.read(values -> values.get(ConfigKeys.ADMIN_SECRET));
     }
 
     /**
@@ -107,7 +109,14 @@ public final class ConfigLoader {
                     "missing, expected the node's configuration file, or the variables"
                             + " RAFT_LOCK_NODE_ID, RAFT_LOCK_DATA_DIR and RAFT_LOCK_MEMBERS");
         }
+        requireWholeSecret();
         return read(ConfigValues::node);
+    }
+
+    private void requireWholeSecret() {
+        if (yaml != null) {
+            yaml.requireWholeSecret();
+        }
     }
 
     /**

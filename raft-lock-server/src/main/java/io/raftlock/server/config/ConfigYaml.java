@@ -64,6 +64,17 @@ final class ConfigYaml {
                 .toList();
     }
 
+    /** Throws a {@link ConfigException} if YAML would drop a part of the admin secret. */
+    void requireWholeSecret() {
+        String key = ConfigKeys.ADMIN_SECRET.name();
+        if (locations.isShortened(key)) {
+            throw locate(
+                    new ConfigException(
+                            key,
+                            "YAML would shorten this unquoted secret, because it starts with *, & or ! or has a # after a space: put it in quotes, or remove that part to keep the secret that the cluster has used"));
+        }
+    }
+
     private String misreadWarning(String key, char indicator) {
         String droppedPart =
                 indicator == '*'

@@ -9,14 +9,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
  * The line of each key in a YAML text, for error messages. Also records the keys whose values are
- * explicit nulls, or start like an alias, anchor or tag.
+ * explicit nulls, start like an alias, anchor or tag, or seem to go on in a comment.
  */
 final class KeyLocations {
     private static final Pattern NULL = Pattern.compile("~|null|Null|NULL");
@@ -27,6 +29,12 @@ final class KeyLocations {
      */
     private static final Pattern INDICATOR = Pattern.compile("[*&]|!(?!!(str|int|bool)\\s)");
 
+    /** Matches a comment that has no space after its sign, and so may be the rest of a value. */
+    private static final Pattern TIGHT_COMMENT = Pattern.compile("[ \\t]+#\\S");
+
+    private static final Pattern QUOTE_OR_VARIABLE = Pattern.compile("[\"'$]");
+
+    private final Set<String> keysBeforeTightComments = new HashSet<>();
     private final Map<String, Character> indicators = new LinkedHashMap<>();
     private final Map<String, Integer> lines = new HashMap<>();
     private final List<String> nullKeys = new ArrayList<>();
@@ -49,6 +57,13 @@ final class KeyLocations {
                 if (token.isScalarValue() && startsWith(INDICATOR, yaml, offset)) {
                     locations.indicators.put(key, yaml.charAt(offset));
                 }
+                int end =
+                        yaml.offsetByCodePoints(0, (int) parser.currentLocation().getCharOffset());
+                if (token.isScalarValue()
+                        && !startsWith(QUOTE_OR_VARIABLE, yaml, offset)
+                        && startsWith(TIGHT_COMMENT, yaml, end)) {
+                    locations.keysBeforeTightComments.add(key);
+                }
             }
         } catch (IOException syntaxError) {
             return locations;
@@ -66,6 +81,11 @@ final class KeyLocations {
      */
     Map<String, Character> indicators() {
         return Collections.unmodifiableMap(indicators);
+    }
+
+    /** Whether YAML drops what looks like a part of the key's unquoted value. */
+    boolean isShortened(String key) {
+        return indicators.containsKey(key) || keysBeforeTightComments.contains(key);
     }
 
     /** Returns the keys whose value is an explicit null, such as {@code null} or {@code ~}. */

@@ -13,6 +13,9 @@ import java.util.Optional;
 public final class NodeConfig {
     private static final Duration DEFAULT_REDIS_RESTORE_GRACE = Duration.ofMinutes(10);
 
+    /** The admin secret in the configuration files that are shipped for the trial cluster. */
+    private static final String TRIAL_SECRET = "only-for-this-machine";
+
     private final ServerConfig server;
 
     /** The values that were set explicitly, by the names of their keys. */
@@ -23,6 +26,12 @@ public final class NodeConfig {
         this.settings = Map.copyOf(settings);
         redis().address()
                 .ifPresent(address -> server.requireUnusedAddress(RedisConfig.ADDRESS, address));
+        if (server.adminSecret().filter(secret -> secret.matches(TRIAL_SECRET)).isPresent()
+                && listensBeyondLoopback()) {
+            throw new ConfigException(
+                    ConfigKeys.ADMIN_SECRET.name(),
+                    "found the public secret of the trial cluster on a node that other machines can reach: choose your own, or listen on 127.0.0.1 only");
+        }
     }
 
     /** Returns the given configuration, with the defaults for all other settings. */
@@ -115,9 +124,12 @@ public final class NodeConfig {
      * this also considers the Redis port.
      */
     public boolean needsProtection() {
-        return server.needsProtection()
-                || (!server.insecure()
-                        && redis().address().filter(address -> !address.isLoopback()).isPresent());
+        return !server.insecure() && listensBeyondLoopback();
+    }
+
+    private boolean listensBeyondLoopback() {
+        return server.listensBeyondLoopback()
+                || redis().address().filter(address -> !address.isLoopback()).isPresent();
     }
 
     /**

@@ -213,14 +213,17 @@ public record ServerConfig(
      * #insecure} is not set.
      */
     public boolean needsProtection() {
-        return !insecure
-                && Stream.of(
-                                Optional.of(raftAddress),
-                                Optional.of(clientAddress),
-                                adminAddress,
-                                apiAddress)
-                        .flatMap(Optional::stream)
-                        .anyMatch(address -> !address.isLoopback());
+        return !insecure && listensBeyondLoopback();
+    }
+
+    boolean listensBeyondLoopback() {
+        return Stream.of(
+                        Optional.of(raftAddress),
+                        Optional.of(clientAddress),
+                        adminAddress,
+                        apiAddress)
+                .flatMap(Optional::stream)
+                .anyMatch(address -> !address.isLoopback());
     }
 
     /**
