@@ -238,8 +238,12 @@ final class RocksLog implements AutoCloseable {
         }
 
         private void delete(long from, long to) throws RocksDBException {
-            writes.deleteRange(log.entries, key(from), key(to));
-            writes.deleteRange(log.configurations, key(from), key(to));
+            // RocksDB gives an empty range a sequence number when it writes it, but none when it
+            // recovers it, so the log would seem to have lost a write.
+            if (from < to) {
+                writes.deleteRange(log.entries, key(from), key(to));
+                writes.deleteRange(log.configurations, key(from), key(to));
+            }
         }
 
         @Override

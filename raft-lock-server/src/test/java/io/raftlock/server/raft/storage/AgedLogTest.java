@@ -77,6 +77,23 @@ class AgedLogTest {
     }
 
     @Test
+    void truncationsThatDeleteNothingDoNotLookLikeLostWrites() throws Exception {
+        try (RocksLog log = RocksLog.open(folder)) {
+            append(log, 1, 5);
+            log.truncateBefore(3);
+            log.truncateBefore(3);
+            log.truncateAfter(5);
+
+            try (RocksLog recovered = RocksLog.openReadOnly(folder)) {
+                assertThat(recovered.sequence()).isEqualTo(log.sequence());
+                assertThat(recovered.first()).isEqualTo(3);
+                assertThat(recovered.last()).isEqualTo(5);
+            }
+            assertThat(WalCheck.check(folder).damage()).isEmpty();
+        }
+    }
+
+    @Test
     void aLogThatRestartsBeforeItsFirstEntryIsEmpty() throws Exception {
         try (RocksLog log = RocksLog.open(folder)) {
             log.restartAt(10);
