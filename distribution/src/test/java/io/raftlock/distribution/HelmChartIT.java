@@ -36,6 +36,17 @@ class HelmChartIT extends OnKubernetes {
     }
 
     @Test
+    void theApiServerAcceptsAChartWhoseVersionIsNoValidLabel() {
+        // Flux appends a digest. The longer version would be cut off after its dot.
+        for (String version : List.of("1.2.3+4f2a9c01be77", "1.2.3+" + "a".repeat(46) + ".b")) {
+            shell.run("helm package helm/raft-lock --version " + version);
+            shell.run(
+                    "helm template raft-lock raft-lock-%s.tgz --set image.repository=$image | %s-"
+                            .formatted(version, VALIDATE));
+        }
+    }
+
+    @Test
     void theChartHasTheVersionOfTheProjectAndItsSelectorsMatchTheNodesAlone() throws IOException {
         Manifests chart = render("--set backup.enabled=true");
         JsonNode nodes = chart.get("StatefulSet", "raft-lock").path("spec");
