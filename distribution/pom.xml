@@ -172,6 +172,12 @@
                 </data>
                 <data>
                   <type>file</type>
+                  <src>${project.basedir}/systemd/needrestart.conf</src>
+                  <dst>/etc/needrestart/conf.d/raft-lock.conf</dst>
+                  <conffile>true</conffile>
+                </data>
+                <data>
+                  <type>file</type>
                   <src>${project.build.directory}/raft-lock.bash</src>
                   <dst>/usr/share/bash-completion/completions/raft-lock</dst>
                 </data>

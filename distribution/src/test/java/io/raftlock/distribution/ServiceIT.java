@@ -64,6 +64,8 @@ class ServiceIT {
                 done
                 rm -r /etc/raft-lock/{new,tls}
                 bash -c '. /usr/share/bash-completion/completions/raft-lock; complete -p raft-lock'
+                perl -e 'do "/etc/needrestart/conf.d/raft-lock.conf"; ($unit, $restarts) = %{$nrconf{override_rc}};
+                    exit !($unit && "raft-lock.service" =~ $unit && !$restarts)'
                 dpkg --no-triggers --purge raft-lock
                 find /etc /run /usr/bin /usr/share -maxdepth 4 -name 'raft-lock*' | diff /dev/null -
                 test -f /var/lib/raft-lock/data/identity
