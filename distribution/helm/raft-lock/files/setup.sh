@@ -17,7 +17,7 @@ set_members() {
     done
 }
 
-# Usage: add_user NAME [OPTION]
+# Usage: add_user NAME [OPTION...]
 add_user() {
     local users
     users=$(cli users list)

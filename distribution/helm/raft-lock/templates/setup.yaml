@@ -4,7 +4,7 @@
 await_leader
 set_members {{ include "raft-lock.name" . }} {{ .Values.replicas }}
 {{- range $user := .Values.users }}
-add_user {{ .name }}{{ if ne .name "anyone" }} --certificate{{ end }}
+add_user {{ .name }}{{ if ne .name "anyone" }} --certificate{{ if has (dict "right" "administer") (.rights | default list) }} --admin{{ end }}{{ end }}
 {{- range .rights }}
 cli users grant -- {{ $user.name }} {{ .right }}{{ with .prefix }} {{ include "raft-lock.word" . }}{{ end }}
 {{- end }}

@@ -63,7 +63,7 @@ final class InitCommand implements Callable<Integer> {
                  raft-lock status --wait 2m
             4. On each machine, set "bootstrap: false" in node/node.yaml.
             5. Add an administrator, and a user for each application. Until then, anybody can acquire locks:
-                 (umask 077; set -C; raft-lock users add ops >ops.secret)
+                 (umask 077; set -C; raft-lock users add ops --admin >ops.secret)
                  (umask 077; set -C; raft-lock users add billing >billing.secret)
                  raft-lock users grant billing acquire orders/
             6. Give the application its secret and the files in %s.

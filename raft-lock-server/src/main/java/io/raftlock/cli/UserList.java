@@ -34,7 +34,7 @@ record UserList(List<User> users) {
         }
         TextTable table = new TextTable(List.of("USER", "CREDENTIAL", "MAY"), List.of());
         for (User user : users) {
-            table.add(List.of(user.name(), credentialType(user), rights(user)));
+            table.add(List.of(user.name(), credentialType(user), rights(user.rights())));
         }
         return table.lines();
     }
@@ -59,10 +59,10 @@ record UserList(List<User> users) {
         return user.hasSecret() ? "secret" : "certificate";
     }
 
-    static String rights(User user) {
-        return user.rights().isEmpty()
+    static String rights(List<Right> rights) {
+        return rights.isEmpty()
                 ? "do nothing"
-                : user.rights().stream()
+                : rights.stream()
                         .map(right -> actionName(right) + " " + describeScope(right))
                         .collect(Collectors.joining(", "));
     }

@@ -31,11 +31,13 @@ import java.util.Objects;
         },
         mixinStandardHelpOptions = true,
         footer = {
+            "  raft-lock users add ops --admin > ops.secret",
             "  raft-lock users add billing > billing.secret",
             "  raft-lock users grant billing acquire orders/"
         })
 final class UsersCommand {
     private static final int SECRET_BYTES = 32;
+    private static final String ANYONE = "anyone";
     private static final String NAME_DESCRIPTION =
             "Name of the user; \"anyone\" stands for clients without credentials.";
     private static final String RIGHT_DESCRIPTION =
@@ -121,8 +123,8 @@ final class UsersCommand {
     @Command(
             name = "add",
             description =
-                    "Adds a user and prints its secret, which is not shown again. The first user"
-                            + " may administer the cluster; other users must be granted rights.",
+                    "Adds a user and prints its secret, which is not shown again. The user has no"
+                            + " rights until they are granted.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users add billing > billing.secret")
     int add(
@@ -133,12 +135,42 @@ final class UsersCommand {
                             description =
                                     "The user authenticates with a client certificate that has"
                                             + " this common name, and has no secret.")
-                    boolean usesCertificate)
+                    boolean usesCertificate,
+            @Option(
+                            names = "--admin",
+                            description =
+                                    "The user may administer the cluster. Required for the first"
+                                            + " user.")
+                    boolean isAdministrator)
             throws InterruptedException {
-        boolean hasSecret = !usesCertificate && !name.equals("anyone");
+        boolean isAnyone = name.equals(ANYONE);
+        if (isAnyone && isAdministrator) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "\"anyone\" stands for clients without credentials: give the administrator another name");
+        }
+        // The cluster makes its first user an administrator, and never becomes open again.
+        boolean isFirst = !isAnyone && isOpen(options.list());
+        if (isFirst && !isAdministrator) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "the first user administers the cluster: add an administrator before %s, as in \"raft-lock users add ops --admin\""
+                            .formatted(PrintableText.quoted(name)));
+        }
+        boolean hasSecret = !usesCertificate && !isAnyone;
         String secret = hasSecret ? newSecret() : "";
         options.change(new UserChange.Add(name, hasSecret ? Login.hash(secret) : ""));
-        return show(options, "added", name, secret);
+        // The secret is shown first, so that it is not lost if the grant fails.
+        int exitCode = show(options, "added", name, secret);
+        if (isAdministrator && !isFirst) {
+            options.change(new UserChange.Grant(name, Right.ADMINISTER_ALL));
+        }
+        return exitCode;
+    }
+
+    /** Whether a cluster with these users serves everyone. */
+    private static boolean isOpen(List<Response.User> users) {
+        return users.stream().allMatch(user -> user.name().equals(ANYONE));
     }
 
     @Command(
@@ -217,8 +249,9 @@ final class UsersCommand {
     @Command(
             name = "revoke",
             description =
-                    "Revokes a right from a user. The user keeps the locks it holds until it"
-                            + " releases them.",
+                    "Revokes a right from a user, and fails if another right still gives any of"
+                            + " that access. The user keeps the locks it holds until it releases"
+                            + " them.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users revoke billing acquire orders/")
     int revoke(@Mixin CommonOptions options, @Mixin RightArguments arguments)
@@ -230,21 +263,46 @@ final class UsersCommand {
                                         user.name().equals(arguments.name)
                                                 && user.rights().contains(arguments.right()));
         options.change(new UserChange.Revoke(arguments.name, arguments.right()));
+        requireNoAccess(options.list(), arguments.name, arguments.right());
         if (!hadRight) {
             options.output
                     .err()
                     .printf(
-                            "raft-lock: %s did not have this right, so nothing was revoked: the prefix must be exactly as it was granted%n",
+                            "raft-lock: %s did not have this right, so nothing was revoked%n",
                             PrintableText.quoted(arguments.name));
             options.output.err().flush();
         }
         return showRights(options, arguments.name);
     }
 
-    /**
-     * Prints the user's current rights, because a right with another prefix may still allow what
-     * was revoked.
-     */
+    /** Throws a {@link CommandException} if the user keeps any part of the revoked right. */
+    private static void requireNoAccess(List<Response.User> users, String name, Right revoked) {
+        if (isOpen(users)) {
+            throw new CommandException(
+                    ExitCode.NOT_FINISHED,
+                    "everyone may still use all locks, because the cluster has no other user: add one with \"raft-lock users add ops --admin\"");
+        }
+        List<Right> kept =
+                users.stream()
+                        .filter(user -> user.name().equals(name))
+                        .flatMap(user -> user.rights().stream())
+                        .filter(right -> overlaps(right, revoked))
+                        .toList();
+        if (!kept.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.NOT_FINISHED,
+                    "%s keeps this access to some or all of the locks, because it may %s: revoke that too, with the prefix as it was granted"
+                            .formatted(PrintableText.quoted(name), UserList.rights(kept)));
+        }
+    }
+
+    /** Whether the right allows the other's action for any lock that the other covers. */
+    private static boolean overlaps(Right right, Right other) {
+        return right.allows(
+                other.action(),
+                right.prefix().startsWith(other.prefix()) ? right.prefix() : other.prefix());
+    }
+
     private static int showRights(CommonOptions options, String name) throws InterruptedException {
         options.list().stream()
                 .filter(user -> user.name().equals(name))
@@ -254,7 +312,7 @@ final class UsersCommand {
                                         new UserList(List.of(user)).json(),
                                         PrintableText.quoted(name)
                                                 + " may "
-                                                + UserList.rights(user)));
+                                                + UserList.rights(user.rights())));
         return ExitCode.OK;
     }
 }

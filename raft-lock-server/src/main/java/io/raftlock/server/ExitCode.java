@@ -27,7 +27,7 @@ public final class ExitCode {
 
     /**
      * {@code members}, {@code release}, {@code transfer}: the change has begun, but did not finish
-     * before the timeout.
+     * before the timeout. {@code users revoke}: the user keeps that access through another right.
      */
     public static final int NOT_FINISHED = 8;
 

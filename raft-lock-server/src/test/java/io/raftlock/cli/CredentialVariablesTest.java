@@ -57,7 +57,7 @@ class CredentialVariablesTest {
                                 .formatted(TestPorts.unusedAddress(), address));
         node = TestNodes.start(config);
         administer("status --wait 60s");
-        secret = administer("users add app");
+        secret = administer("users add app --admin");
         administer("users grant app acquire app/");
         administer("users add shown --certificate");
         administer("users grant shown acquire shown/");

@@ -173,7 +173,7 @@ class DeletedFilesTest {
     void aUserWhoMayAdministerGetsTheBackupFromMemory() throws IOException {
         try (LocalCluster cluster = LocalCluster.in(folder).start()) {
             CapturedProgram admin = CapturedProgram.operating(cluster);
-            assertThat(admin.run("users", "add", "ops")).isZero();
+            assertThat(admin.run("users", "add", "ops", "--admin")).isZero();
             Path secret =
                     Files.writeString(
                             folder.resolve("ops.secret"),

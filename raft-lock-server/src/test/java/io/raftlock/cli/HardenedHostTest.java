@@ -65,7 +65,7 @@ class HardenedHostTest {
                 RAFT_LOCK_DATA_DIR=$PWD/disk/other raft-lock server --config node.yaml --check || echo check $?
                 raft-lock status >/dev/full || echo status $?
                 raft-lock status | grep -q NODE; echo piped ${PIPESTATUS[0]}
-                raft-lock users add ops >/dev/full || echo users $?
+                raft-lock users add ops --admin >/dev/full || echo users $?
                 raft-lock users grant ops acquire 订单/
                 grep -q 订单/ log
                 echo entries $(ls disk/data)

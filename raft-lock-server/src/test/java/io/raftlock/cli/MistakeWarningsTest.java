@@ -15,7 +15,8 @@ class MistakeWarningsTest {
     void rightsAndQuotasThatMatchNothingAreSetWithAWarning(@TempDir Path folder) throws Exception {
         try (LocalCluster node = LocalCluster.in(folder).start()) {
             assertThat(warnings(node, "quotas set locks 5 --client anybody")).isEmpty();
-            assertThat(CapturedProgram.operating(node).run("users", "add", "billing")).isZero();
+            assertThat(CapturedProgram.operating(node).run("users", "add", "billing", "--admin"))
+                    .isZero();
             assertThat(warnings(node, "quotas set locks 5 --client billing")).isEmpty();
             assertThat(warnings(node, "quotas set locks 5 --client biling"))
                     .contains("no user \"biling\"");

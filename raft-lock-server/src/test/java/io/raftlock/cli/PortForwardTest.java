@@ -163,8 +163,7 @@ class PortForwardTest {
                         OwnAddresses.REFUSE,
                         "tls: {certificate: node.pem, key: node.key, authority: ca.pem}")) {
             forwardTo(cluster, follower(1));
-            // The first user administers the cluster.
-            run(0, "users", "add", "robot", "--certificate");
+            run(0, "users", "add", "robot", "--certificate", "--admin");
             run(0, "users", "add", "ops");
             Path secret = Files.writeString(folder.resolve("secret"), program.out());
             run(0, "users", "grant", "ops", "acquire", "ops/");
@@ -202,7 +201,7 @@ class PortForwardTest {
                         OwnAddresses.REFUSE,
                         "tls: {certificate: node.pem, key: node.key, authority: ca.pem}")) {
             WireTap forward = forwardTo(cluster, follower(1));
-            run(0, "users", "add", "admin");
+            run(0, "users", "add", "admin", "--admin");
             run(0, "users", "add", "ops");
             Path secret = Files.writeString(folder.resolve("secret"), program.out());
             run(0, "users", "grant", "ops", "acquire", "ops/");

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The commands against a real node, whose users then use it. */
 class UsersCommandTest {
@@ -66,8 +67,13 @@ class UsersCommandTest {
     }
 
     /** Adds a user, and keeps its secret in a file. */
-    private String add(String name) throws Exception {
-        assertThat(users("add", name)).as(program.err()).isZero();
+    private String add(String name, String... options) throws Exception {
+        assertThat(
+                        users(
+                                Stream.concat(Stream.of("add", name), Stream.of(options))
+                                        .toArray(String[]::new)))
+                .as(program.err())
+                .isZero();
         Files.writeString(folder.resolve(name + ".secret"), program.out());
         return program.out().strip();
     }
@@ -81,7 +87,7 @@ class UsersCommandTest {
 
     @Test
     void theAdminSecretMayAskForAHolder() throws Exception {
-        String secret = add("billing");
+        String secret = add("billing", "--admin");
         assertThat(users("grant", "billing", "acquire", "orders/")).isZero();
         String[] asAdmin = {"--config", config.toString()};
 
@@ -100,7 +106,7 @@ class UsersCommandTest {
     void usersComeGetRightsAndGo() throws Exception {
         assertThat(users("list")).isZero();
         assertThat(program.out()).contains("there are no users: everyone may use all locks");
-        add("ops");
+        add("ops", "--admin");
         String secret = add("billing");
         assertThat(program.err()).contains("added \"billing\"; save the secret");
         assertThat(secret).hasSize(43);
@@ -149,14 +155,60 @@ class UsersCommandTest {
 
     @Test
     void revokingARightThatWasNotGrantedIsReported() throws Exception {
-        add("ops");
+        add("ops", "--admin");
         add("billing");
         assertThat(users("grant", "billing", "acquire", "orders/")).isZero();
-        assertThat(users("revoke", "billing", "acquire", "orders")).isZero();
+        assertThat(users("revoke", "billing", "acquire", "stock/")).isZero();
         assertThat(program.err()).contains("nothing was revoked");
         assertThat(program.out()).contains("may acquire \"orders/\"");
         assertThat(users("revoke", "billing", "acquire", "orders/")).isZero();
         assertThat(program.err()).isEmpty();
+        assertThat(program.out()).contains("may do nothing");
+    }
+
+    @Test
+    void nobodyBecomesAnAdministratorUnasked() throws Exception {
+        assertThat(users("add", "billing")).isEqualTo(2);
+        assertThat(program.err()).contains("users add ops --admin");
+        assertThat(users("add", "anyone", "--admin")).isEqualTo(2);
+        add("anyone");
+        assertThat(users("add", "billing", "--certificate")).isEqualTo(2);
+
+        add("ops", "--admin");
+        add("billing");
+        add("robot", "--admin", "--certificate");
+
+        assertThat(users("list")).isZero();
+        assertThat(program.out().lines().skip(1).map(line -> line.replaceAll(" +", " ").strip()))
+                .containsExactly(
+                        "anyone nothing acquire everything",
+                        "billing secret do nothing",
+                        "ops secret administer everything",
+                        "robot certificate administer everything");
+    }
+
+    @Test
+    void revokingFailsWhileTheUserKeepsAnyOfThatAccess() throws Exception {
+        add("anyone");
+        assertThat(users("revoke", "anyone", "acquire")).isEqualTo(8);
+        assertThat(program.err()).contains("everyone may still use all locks");
+        add("ops", "--admin");
+        add("billing");
+        assertThat(users("grant", "billing", "acquire", "orders/")).isZero();
+
+        for (String right :
+                List.of("acquire", "acquire orders", "acquire orders/eu/", "inspect orders/")) {
+            assertThat(users(("revoke billing " + right).split(" ", -1))).as(right).isEqualTo(8);
+            assertThat(program.err()).contains("because it may acquire \"orders/\"");
+        }
+        assertThat(users("revoke", "ops", "free", "orders/")).isEqualTo(8);
+        assertThat(program.err()).contains("because it may administer everything");
+        assertThat(users("revoke", "billing", "free", "orders/")).isZero();
+
+        // The right that was named is gone, although the command fails.
+        assertThat(users("grant", "billing", "acquire")).isZero();
+        assertThat(users("revoke", "billing", "acquire")).isEqualTo(8);
+        assertThat(users("revoke", "billing", "acquire", "orders/")).isZero();
         assertThat(program.out()).contains("may do nothing");
     }
 

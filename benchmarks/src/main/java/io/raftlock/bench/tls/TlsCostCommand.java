@@ -96,7 +96,7 @@ public final class TlsCostCommand implements Callable<Integer> {
             open.start();
             secured.nodes().forEach(TlsProfile::prepare);
             secured.start();
-            secured.command("users", "add", "client", "--certificate");
+            secured.command("users", "add", "client", "--certificate", "--admin");
             measure(open, secured);
             return 0;
         } catch (IllegalStateException failure) {

@@ -26,7 +26,13 @@ record DurableState(Credentials user, DetachedHold detached) {
     private static final Duration LONG = Duration.ofHours(2);
 
     static DurableState create(MixedCluster cluster, Distribution build) {
-        cluster.command(build, "users", "add", "ops");
+        // Releases up to 0.5.0 have no such option, and make the first user an administrator
+        // anyway.
+        if (cluster.command(build, "users", "add", "--help").contains("--admin ")) {
+            cluster.command(build, "users", "add", "ops", "--admin");
+        } else {
+            cluster.command(build, "users", "add", "ops");
+        }
         Matcher secret = SECRET.matcher(cluster.command(build, "users", "add", "app", "--json"));
         Expect.that(secret.find(), "\"users add\" prints a secret");
         Credentials user = new Credentials("app", secret.group(1));

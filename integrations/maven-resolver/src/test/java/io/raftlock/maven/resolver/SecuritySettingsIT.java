@@ -32,7 +32,7 @@ class SecuritySettingsIT {
     void aBuildShowsACertificateOrASecret(@TempDir Path folder) throws Exception {
         try (TlsCluster cluster = new TlsCluster(folder)) {
             cluster.start();
-            String secret = cluster.command("users", "add", "builds");
+            String secret = cluster.command("users", "add", "builds", "--admin");
             set("tls.authority", cluster.file("ca.pem"));
             set("tls.certificate", cluster.file("client.pem"));
             set("tls.key", cluster.file("client.key"));

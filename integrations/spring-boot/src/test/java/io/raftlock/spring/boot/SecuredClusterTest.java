@@ -51,7 +51,7 @@ class SecuredClusterTest {
     @BeforeAll
     static void start() {
         CLUSTER.start();
-        secret = CLUSTER.command("users", "add", "billing");
+        secret = CLUSTER.command("users", "add", "billing", "--admin");
         CLUSTER.command("users", "add", "client", "--certificate");
     }
 

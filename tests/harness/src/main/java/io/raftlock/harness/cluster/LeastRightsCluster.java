@@ -45,8 +45,7 @@ public final class LeastRightsCluster implements AutoCloseable {
     /** Starts the nodes, and adds the user. */
     public void start() {
         cluster.start();
-        // The first user is an administrator.
-        cluster.command("users", "add", "ops");
+        cluster.command("users", "add", "ops", "--admin");
         String secret = cluster.command("users", "add", USER);
         Unchecked.run(() -> Files.writeString(secretFile(), secret + "\n"));
         cluster.command("users", "grant", USER, "acquire", prefix);
