@@ -90,7 +90,7 @@ metadata:
     app.kubernetes.io/instance: raft-lock
     app.kubernetes.io/version: "0.6.0"
   annotations:
-    checksum/pod: "931bfeba4dc7a650c920722c8ec8d1083a31b291ab665b2910ad76f5f194c57f"
+    checksum/pod: "ab5056cd0ab9b7a80e81342961464012a3d7223e6852dfd5cf4e114424d20f32"
 spec:
   serviceName: raft-lock
   replicas: 3
