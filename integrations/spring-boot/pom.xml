@@ -53,6 +53,13 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- Hibernate's classes refer to these annotations, and javac warns if they are missing. -->
+      <groupId>org.checkerframework</groupId>
+      <artifactId>checker-qual</artifactId>
+      <version>3.55.1</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
       <scope>provided</scope>
@@ -203,6 +210,7 @@
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
             <d>org.aspectj:aspectjweaver</d>
+            <d>org.checkerframework:checker-qual</d>
             <d>org.mariadb.jdbc:mariadb-java-client</d>
             <d>org.postgresql:postgresql</d>
             <d>org.springframework.boot:spring-boot-starter-*</d>

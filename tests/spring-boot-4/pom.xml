@@ -160,6 +160,7 @@
             <d>io.raftlock:raft-lock-client</d>
             <d>jakarta.annotation:jakarta.annotation-api</d>
             <d>jakarta.persistence:jakarta.persistence-api</d>
+            <d>org.hibernate.orm:hibernate-core</d>
             <d>org.mockito:mockito-core</d>
             <d>org.reactivestreams:reactive-streams</d>
             <d>org.springframework*:*</d>
