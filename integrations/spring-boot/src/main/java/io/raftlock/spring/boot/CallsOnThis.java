@@ -11,6 +11,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -112,8 +113,12 @@ record CallsOnThis(List<String> problems) {
             return true;
         }
         int modifiers = method.getModifiers();
+        if (Modifier.isPrivate(modifiers)) {
+            // A private request handler runs on the proxy.
+            return hasSpringAnnotation(method, "Schedule[ds]|Listener");
+        }
         // In a final method, this is the proxy.
-        if (Modifier.isPrivate(modifiers) || Modifier.isFinal(modifiers)) {
+        if (Modifier.isFinal(modifiers)) {
             return false;
         }
         if (Modifier.isPublic(modifiers)) {
@@ -122,7 +127,8 @@ record CallsOnThis(List<String> problems) {
         }
         // Otherwise it is a helper, either of this class or for other subclasses.
         return !code.calls(method.getName())
-                && (method.getDeclaringClass() == bean || hasSpringAnnotation(method));
+                && (method.getDeclaringClass() == bean
+                        || hasSpringAnnotation(method, "Schedule[ds]|Listener|Mapping"));
     }
 
     private static boolean haveSameOrigin(Class<?> one, Class<?> other) {
@@ -132,13 +138,10 @@ record CallsOnThis(List<String> problems) {
     }
 
     /** Such as {@code @Scheduled}, {@code @GetMapping} or {@code @KafkaListener}. */
-    private static boolean hasSpringAnnotation(Method method) {
-        return Stream.of(method.getAnnotations())
-                .map(annotation -> annotation.annotationType().getName())
-                .anyMatch(
-                        name ->
-                                name.matches(
-                                        "org\\.springframework\\..*(Scheduled|Mapping|Listener)"));
+    private static boolean hasSpringAnnotation(Method method, String suffixes) {
+        return MergedAnnotations.from(method).stream()
+                .map(annotation -> annotation.getType().getName())
+                .anyMatch(name -> name.matches("org\\.springframework\\..*(" + suffixes + ")"));
     }
 
     /** Checks while a native image is being built, since it will have no class files. */

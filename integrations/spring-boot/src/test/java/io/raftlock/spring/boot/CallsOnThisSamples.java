@@ -171,6 +171,21 @@ final class CallsOnThisSamples {
             }
         }
 
+        class PrivateJob extends Orders {
+            @Scheduled(fixedRate = 1000)
+            private void entry() {
+                pay(1);
+            }
+        }
+
+        class PrivateJobWithTwoSchedules extends Orders {
+            @Scheduled(fixedRate = 1000)
+            @Scheduled(fixedRate = 1500)
+            private void entry() {
+                pay(1);
+            }
+        }
+
         abstract class Job extends Orders {
             @Scheduled(fixedRate = 1000)
             void entry() {
