@@ -11,6 +11,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Rolls back a transaction that is about to commit inside a locked method whose lock is lost. The
@@ -19,15 +20,18 @@ import java.util.List;
  */
 final class CommitCheck implements TransactionExecutionListener {
     private final PlatformTransactionManager manager;
+    private final List<PlatformTransactionManager> managers;
 
-    private CommitCheck(PlatformTransactionManager manager) {
+    private CommitCheck(
+            PlatformTransactionManager manager, List<PlatformTransactionManager> managers) {
         this.manager = manager;
+        this.managers = managers;
     }
 
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
         if (failure == null) {
-            OpenTransaction.begin(manager, transaction);
+            OpenTransaction.begin(manager, managers, transaction);
         }
     }
 
@@ -67,13 +71,16 @@ final class CommitCheck implements TransactionExecutionListener {
 
     /** Adds the check to every transaction manager; Spring Boot would add it only to its own. */
     static final class Installer implements BeanPostProcessor, PriorityOrdered {
+        private final List<PlatformTransactionManager> managers = new CopyOnWriteArrayList<>();
+
         @Override
         public Object postProcessBeforeInitialization(Object bean, String name) {
             if (bean instanceof PlatformTransactionManager platform
                     && bean instanceof ConfigurableTransactionManager manager) {
                 List<TransactionExecutionListener> listeners =
                         new ArrayList<>(manager.getTransactionExecutionListeners());
-                listeners.add(new CommitCheck(platform));
+                managers.add(platform);
+                listeners.add(new CommitCheck(platform, managers));
                 manager.setTransactionExecutionListeners(listeners);
             }
             return bean;

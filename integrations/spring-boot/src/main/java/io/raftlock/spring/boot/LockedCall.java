@@ -13,8 +13,7 @@ import java.util.List;
  */
 final class LockedCall {
     private static final String ATTRIBUTE = LockedCall.class.getName();
-    private static final boolean HAS_JDBC =
-            LockedInterceptor.isPresent(TransactionConnections.HOLDER);
+    static final boolean HAS_JDBC = LockedInterceptor.isPresent(TransactionConnections.HOLDER);
 
     /** The innermost call whose body is running. */
     private static final ThreadLocal<@Nullable LockedCall> RUNNING = new ThreadLocal<>();

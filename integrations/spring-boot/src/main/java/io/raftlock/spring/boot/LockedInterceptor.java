@@ -23,7 +23,7 @@ final class LockedInterceptor implements MethodInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(LockedInterceptor.class);
     static final boolean HAS_TRANSACTIONS =
             isPresent("org.springframework.transaction.support.TransactionSynchronization");
-    private static final boolean HAS_JPA =
+    static final boolean HAS_JPA =
             isPresent("org.springframework.orm.jpa.EntityManagerHolder")
                     && isPresent("jakarta.persistence.EntityManager");
 

@@ -9,6 +9,7 @@ import org.springframework.core.Ordered;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -27,7 +28,11 @@ final class OpenTransaction implements TransactionSynchronization {
     private static final Logger LOG = LoggerFactory.getLogger(OpenTransaction.class);
     private static final ThreadLocal<@Nullable OpenTransaction> INNERMOST = new ThreadLocal<>();
 
-    private final PlatformTransactionManager manager;
+    final PlatformTransactionManager manager;
+
+    /** All of the application's transaction managers. */
+    final List<PlatformTransactionManager> managers;
+
     private final TransactionExecution execution;
     private final @Nullable OpenTransaction outer = innermost();
     private final boolean beganUnderLock = !Hold.running().isEmpty();
@@ -37,6 +42,7 @@ final class OpenTransaction implements TransactionSynchronization {
     private boolean isSuspended;
     private boolean hasEnded;
     private boolean isCommitted;
+    private boolean isRolledBack;
 
     private static final class Limits {
         final LimitedTransaction transaction;
@@ -47,13 +53,20 @@ final class OpenTransaction implements TransactionSynchronization {
         }
     }
 
-    private OpenTransaction(PlatformTransactionManager manager, TransactionExecution execution) {
+    private OpenTransaction(
+            PlatformTransactionManager manager,
+            List<PlatformTransactionManager> managers,
+            TransactionExecution execution) {
         this.manager = manager;
+        this.managers = managers;
         this.execution = execution;
     }
 
     /** Records that the manager has begun a transaction, or set a savepoint for a nested one. */
-    static void begin(PlatformTransactionManager manager, TransactionExecution execution) {
+    static void begin(
+            PlatformTransactionManager manager,
+            List<PlatformTransactionManager> managers,
+            TransactionExecution execution) {
         OpenTransaction current = active();
         if (!execution.isNewTransaction()) {
             if (current != null) {
@@ -61,7 +74,7 @@ final class OpenTransaction implements TransactionSynchronization {
                 current.savepoints.add(execution);
             }
         } else if (TransactionSynchronizationManager.isSynchronizationActive()) {
-            OpenTransaction begun = new OpenTransaction(manager, execution);
+            OpenTransaction begun = new OpenTransaction(manager, managers, execution);
             TransactionSynchronizationManager.registerSynchronization(begun);
             INNERMOST.set(begun);
         }
@@ -95,10 +108,21 @@ final class OpenTransaction implements TransactionSynchronization {
         return found == null || found.isSuspended || found.hasEnded ? null : found;
     }
 
-    /** Returns the manager of the ended transaction whose callbacks this thread is running. */
-    static @Nullable PlatformTransactionManager managerOfEnded() {
+    /** Returns the ended transaction whose callbacks this thread is running. */
+    static @Nullable OpenTransaction ended() {
         OpenTransaction found = innermost();
-        return found != null && found.hasEnded ? found.manager : null;
+        return found != null && found.hasEnded ? found : null;
+    }
+
+    boolean isCommitted() {
+        return isCommitted;
+    }
+
+    /** Returns the manager's own record of this, unless a failure has left the outcome unknown. */
+    @Nullable Object settledState() {
+        return (isCommitted || isRolledBack) && execution instanceof DefaultTransactionStatus status
+                ? status.getTransaction()
+                : null;
     }
 
     /** Has the database end this transaction once it has been idle for longer than a hold lasts. */
@@ -186,6 +210,7 @@ final class OpenTransaction implements TransactionSynchronization {
 
     @Override
     public void afterCompletion(int status) {
+        isRolledBack = status == STATUS_ROLLED_BACK;
         end();
     }
 

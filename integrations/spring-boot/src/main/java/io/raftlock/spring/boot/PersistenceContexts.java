@@ -18,7 +18,7 @@ import java.util.List;
  * the call is refused if it changes one for which that is impossible. Used by the call's thread.
  */
 final class PersistenceContexts {
-    private static final boolean HAS_HIBERNATE =
+    static final boolean HAS_HIBERNATE =
             LockedInterceptor.isPresent("org.hibernate.engine.spi.SessionImplementor");
 
     /** Entities that are older than the lock. */
@@ -50,7 +50,7 @@ final class PersistenceContexts {
         this.isStrict = isStrict;
         if (!TransactionSynchronizationManager.isSynchronizationActive()
                 && !TransactionSynchronizationManager.isActualTransactionActive()
-                && OpenTransaction.managerOfEnded() == null) {
+                && OpenTransaction.ended() == null) {
             callers.stream()
                     .filter(PersistenceContexts::isHibernate)
                     .forEach(context -> HibernateSessions.releaseConnection(context));

@@ -2,6 +2,7 @@ package io.raftlock.spring.boot;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
+import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.boot.context.properties.bind.BindableRuntimeHintsRegistrar;
@@ -30,6 +31,15 @@ final class StarterHints implements RuntimeHintsRegistrar {
         for (SpringField field : SpringField.values()) {
             field.find().ifPresent(hints.reflection()::registerField);
         }
+        hints.reflection()
+                .registerTypeIfPresent(
+                        classLoader,
+                        EndedContext.STATE_CLASS,
+                        type ->
+                                type.withMethod(
+                                        EndedContext.DATA_GETTER,
+                                        List.of(),
+                                        ExecutableMode.INVOKE));
         for (String name : OPTIONAL_CLASSES) {
             hints.reflection().registerTypeIfPresent(classLoader, name);
         }

@@ -90,8 +90,7 @@ class DepositMatrixTest {
                     server == DatabaseServer.MARIADB
                             && transaction == Transaction.JOINED
                             && (readsFirst || extra == Extra.UNRELATED_CHANGE);
-            boolean isManaged =
-                    transaction == Transaction.JOINED || (transaction == Transaction.OWN && inView);
+            boolean isManaged = transaction != Transaction.OWN || inView;
             return (hasOldSnapshot && guard == Guard.TABLE)
                     || (argument == Argument.MERGED_ENTITY && !isManaged);
         }
