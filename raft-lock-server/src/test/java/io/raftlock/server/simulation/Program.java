@@ -40,6 +40,12 @@ final class Program {
     private final boolean isQuiet;
 
     private long startupEndNanos;
+
+    /**
+     * A client that is refused a session hangs up, and its next call connects as a first one does.
+     */
+    private boolean mayHaveHungUp;
+
     private int callers;
     private boolean isFinishing;
     private boolean isClosing;
@@ -220,7 +226,8 @@ final class Program {
     /** Returns how much longer than usual a timed try may take, because the client is new. */
     Duration startupAllowance(long beganNanos) {
         // The allowance began with the first acquire, and so before the end of any try.
-        if (startupEndNanos == 0) {
+        if (startupEndNanos == 0 || mayHaveHungUp) {
+            mayHaveHungUp &= client.sessionId().isEmpty();
             startupEndNanos =
                     Math.max(world.timeline.nowNanos(), process.pausedUntilNanos())
                             + process.trueNanos(STARTUP_ALLOWANCE);
@@ -278,6 +285,7 @@ final class Program {
     }
 
     private void expectRefusal(LockRefusedException refused) {
+        mayHaveHungUp |= client.sessionId().isEmpty();
         switch (refused.code()) {
             case DEADLOCK -> world.count(Feature.DEADLOCK_REFUSED);
             case LIMIT_REACHED -> world.count(Feature.QUOTA_REACHED);
