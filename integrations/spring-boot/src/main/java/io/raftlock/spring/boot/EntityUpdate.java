@@ -2,18 +2,16 @@ package io.raftlock.spring.boot;
 
 import org.hibernate.LockMode;
 import org.hibernate.collection.spi.PersistentCollection;
-import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityEntry;
-import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.event.spi.PostLoadEventListener;
 import org.hibernate.persister.collection.CollectionPersister;
-import org.hibernate.type.CollectionType;
 import org.hibernate.type.Type;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -34,6 +32,9 @@ final class EntityUpdate {
 
     /** The attributes that have changed both in the entity and in the row. */
     final BitSet conflicts = new BitSet();
+
+    /** What gives the caller its version and its collections back when the call ends. */
+    final List<Runnable> undo = new ArrayList<>();
 
     private final KnownEntity known;
     private final SessionImplementor session;
@@ -74,7 +75,13 @@ final class EntityUpdate {
                 && !known.image(i, saved[i]).equals(rowValues.image(type, row[i]));
     }
 
-    void apply() {
+    /**
+     * Updates the entity.
+     *
+     * @param isPassed whether the caller has passed it, perhaps with a value computed from it. It
+     *     then keeps its version, so that saving it fails if the row is newer.
+     */
+    void apply(boolean isPassed) {
         known.unsaved().forEach(unsaved::set);
         int version = known.version;
         if (known.persister.isVersioned()
@@ -83,7 +90,9 @@ final class EntityUpdate {
                 known.attributes().forEach(conflicts::set);
                 return;
             }
-            updateVersion(row[version]);
+            if (!isPassed && known.persister.isMutable()) {
+                undo.add(updateVersion(saved[version], row[version]));
+            }
         }
         known.attributes().forEach(this::update);
         if (!updated.isEmpty() && unsaved.isEmpty()) {
@@ -93,15 +102,34 @@ final class EntityUpdate {
 
     /** Returns whether the caller has done something that must fail if the version has changed. */
     private boolean reliesOnVersion() {
-        return entry.getLockMode() == LockMode.OPTIMISTIC
-                || entry.getLockMode() == LockMode.OPTIMISTIC_FORCE_INCREMENT
-                || unsaved.stream().anyMatch(i -> known.persister.getPropertyVersionability()[i]);
+        return isLockedOptimistically() || unsaved.stream().anyMatch(this::advancesVersion);
     }
 
-    private void updateVersion(Object version) {
-        if (!known.persister.isMutable()) {
-            return;
-        }
+    private boolean isLockedOptimistically() {
+        return entry.getLockMode() == LockMode.OPTIMISTIC
+                || entry.getLockMode() == LockMode.OPTIMISTIC_FORCE_INCREMENT;
+    }
+
+    private boolean advancesVersion(int attribute) {
+        return known.persister.getPropertyVersionability()[attribute];
+    }
+
+    /** Only the method may save over the newer row: its caller has decided on the older one. */
+    private Runnable updateVersion(Object older, Object newer) {
+        setVersion(newer);
+        return () -> {
+            if (entry.equals(known.entry())
+                    && newer.equals(entry.getVersion())
+                    && !isLockedOptimistically()
+                    && known.unsaved()
+                            .allMatch(
+                                    i -> known.type(i).isCollectionType() && !advancesVersion(i))) {
+                setVersion(older);
+            }
+        };
+    }
+
+    private void setVersion(Object version) {
         LockMode lock = entry.getLockMode();
         boolean isReadOnly = entry.getLoadedState() == null;
         if (isReadOnly) {
@@ -125,11 +153,16 @@ final class EntityUpdate {
                 conflicts.set(i);
                 return;
             }
+            IdentityHashMap<Object, Type> replaced = known.mutableParts(i);
             state[i] =
                     type.replace(row[i], state[i], session, known.entity, new IdentityHashMap<>());
             known.persister.setValue(known.entity, i, state[i]);
             saved[i] = type.deepCopy(state[i], session.getFactory());
             updated.set(i);
+            known.mutableParts(i).keySet().forEach(replaced::remove);
+            replaced.forEach(
+                    (part, of) ->
+                            ReplacedObjects.add(part, known, i, () -> values.image(of, part)));
         }
         for (PersistentCollection<?> mine : known.collections(i, state[i])) {
             for (PersistentCollection<?> current : rowValues.collections(type, row[i])) {
@@ -151,32 +184,17 @@ final class EntityUpdate {
                 && !values.hasUnsavedChanges(mine)) {
             return;
         }
-        CollectionType type = persister.getCollectionType();
+        CollectionUpdate update = new CollectionUpdate(known, i, persister, mine);
         if (values.hasUnsavedChanges(mine)) {
             if (haveOthersChanged(persister, mine, current)) {
                 conflicts.set(i);
             }
-        } else if (type.isArrayType()) {
-            conflicts.set(i);
-        } else {
-            type.replace(current, mine, session, known.entity, new IdentityHashMap<>());
-            takeAsSaved(persister, mine);
+        } else if (update.isPossible()) {
+            undo.add(update.apply(current));
             updated.set(i);
+        } else {
+            conflicts.set(i);
         }
-    }
-
-    /**
-     * Or the next flush would write the difference again, and delete orphans. The collection needs
-     * a new entry for that, because an entry's snapshot can be reset only once.
-     */
-    private void takeAsSaved(CollectionPersister persister, PersistentCollection<?> collection) {
-        collection.setSnapshot(
-                collection.getKey(), collection.getRole(), collection.getSnapshot(persister));
-        collection.clearDirty();
-        PersistenceContext context = session.getPersistenceContext();
-        context.removeCollectionByKey(new CollectionKey(persister, collection.getKey()));
-        context.removeCollectionEntry(collection);
-        context.addInitializedDetachedCollection(persister, collection);
     }
 
     /** An entity that the caller has added or removed may be in the database before any flush. */

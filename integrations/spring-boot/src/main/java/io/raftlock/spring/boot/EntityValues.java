@@ -156,6 +156,22 @@ record EntityValues(SessionImplementor session) {
         return all;
     }
 
+    /** Adds the objects that can be changed in place, other than entities and collections. */
+    void addMutableParts(Type type, @Nullable Object value, Map<Object, Type> parts) {
+        if (value == null || isUnfetched(value) || type.isAssociationType()) {
+            return;
+        }
+        if (type.isMutable()) {
+            parts.put(value, type);
+        }
+        if (type instanceof CompositeType composite) {
+            Object[] inner = composite.getPropertyValues(value, session);
+            for (int i = 0; i < inner.length; i++) {
+                addMutableParts(composite.getSubtypes()[i], inner[i], parts);
+            }
+        }
+    }
+
     /** Returns null unless the collection is loaded, and is stored in the database. */
     @Nullable CollectionPersister persisterOf(PersistentCollection<?> collection) {
         CollectionEntry entry = session.getPersistenceContext().getCollectionEntry(collection);

@@ -2,7 +2,6 @@ package io.raftlock.spring.boot;
 
 import jakarta.persistence.EntityManager;
 
-import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
@@ -10,7 +9,6 @@ import org.hibernate.resource.transaction.spi.TransactionStatus;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 
 /** The way from JPA to the classes that need Hibernate, and are loaded only if it is present. */
@@ -30,27 +28,25 @@ final class HibernateSessions {
                 == TransactionStatus.ACTIVE;
     }
 
-    static PersistenceContexts.Watch shared(EntityManager context, boolean hasOwnTransaction) {
-        return new SharedEntities(context, hasOwnTransaction);
+    static PersistenceContexts.Watch shared(
+            EntityManager context, boolean hasOwnTransaction, @Nullable Object[] arguments) {
+        return new SharedEntities(
+                context, hasOwnTransaction, PassedEntities.in(of(context), arguments));
     }
 
     static PersistenceContexts.Watch suspended(EntityManager context) {
         return new SuspendedEntities(of(context));
     }
 
-    /** Finds the entities among the arguments, or in their collections, that no context manages. */
+    /** Finds the entities in the arguments that no context manages. */
     static List<PersistenceContexts.Watch> detached(
             EntityManager context, List<EntityManager> callers, @Nullable Object[] arguments) {
         SessionImplementor session = of(context);
         List<KnownEntity> found = new ArrayList<>();
-        for (Object entity : loadedObjects(arguments)) {
-            EntityPersister persister =
-                    session.getFactory()
-                            .getMappingMetamodel()
-                            .findEntityDescriptor(entity.getClass());
-            if (persister != null
-                    && !manages(context, entity)
+        for (Object entity : PassedEntities.in(session, arguments)) {
+            if (!manages(context, entity)
                     && callers.stream().noneMatch(other -> manages(other, entity))) {
+                EntityPersister persister = session.getEntityPersister(null, entity);
                 Object id = persister.getIdentifier(entity, session);
                 if (id != null) {
                     found.add(new KnownEntity(session, persister, id, entity));
@@ -58,20 +54,6 @@ final class HibernateSessions {
             }
         }
         return found.isEmpty() ? List.of() : List.of(new DetachedArguments(session, found));
-    }
-
-    private static List<Object> loadedObjects(@Nullable Object[] arguments) {
-        List<Object> all = new ArrayList<>();
-        for (Object argument : arguments) {
-            if (argument instanceof Collection<?> many && Hibernate.isInitialized(many)) {
-                all.addAll(
-                        loadedObjects(
-                                many.stream().filter(e -> !(e instanceof Collection)).toArray()));
-            } else if (argument != null && Hibernate.isInitialized(argument)) {
-                all.add(Hibernate.unproxy(argument));
-            }
-        }
-        return all;
     }
 
     private static boolean manages(EntityManager context, Object entity) {

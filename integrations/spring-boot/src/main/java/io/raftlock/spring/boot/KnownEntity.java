@@ -126,6 +126,12 @@ final class KnownEntity {
         return values.collections(type(attribute), value);
     }
 
+    IdentityHashMap<Object, Type> mutableParts(int attribute) {
+        IdentityHashMap<Object, Type> parts = new IdentityHashMap<>();
+        values.addMutableParts(type(attribute), state()[attribute], parts);
+        return parts;
+    }
+
     /** Takes the value as the one that the method has found. */
     void remember(int attribute, @Nullable Object value) {
         images[attribute] = image(attribute, value);
@@ -170,6 +176,15 @@ final class KnownEntity {
                                 !image(i, saved[i]).equals(image(i, state[i]))
                                         || collections(i, state[i]).stream()
                                                 .anyMatch(values::hasUnsavedChanges));
+    }
+
+    void refuseAny(IntStream attributes, String reason) {
+        attributes
+                .findFirst()
+                .ifPresent(
+                        i -> {
+                            throw refuse(i, reason);
+                        });
     }
 
     /** Refuses the call, and keeps the entity's session from saving the change later. */

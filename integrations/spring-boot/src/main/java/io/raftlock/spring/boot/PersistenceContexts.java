@@ -37,6 +37,9 @@ final class PersistenceContexts {
             check();
             beforeFlush();
         }
+
+        /** Hands the entities back to the caller, even if the call has been refused. */
+        default void leave() {}
     }
 
     private final MethodInvocation invocation;
@@ -84,7 +87,8 @@ final class PersistenceContexts {
             if (isHibernate(context)) {
                 watches.add(
                         isShared
-                                ? HibernateSessions.shared(context, hasOwnTransaction)
+                                ? HibernateSessions.shared(
+                                        context, hasOwnTransaction, invocation.getArguments())
                                 : HibernateSessions.suspended(context));
             } else if (isShared && isStrict) {
                 throw new IllegalStateException(
@@ -101,8 +105,19 @@ final class PersistenceContexts {
                 }
             }
         }
-        refresh();
-        return () -> refusing(() -> watches.forEach(Watch::finish));
+        try {
+            refresh();
+        } catch (RuntimeException failure) {
+            watches.forEach(Watch::leave);
+            throw failure;
+        }
+        return () -> {
+            try {
+                refusing(() -> watches.forEach(Watch::finish));
+            } finally {
+                watches.forEach(Watch::leave);
+            }
+        };
     }
 
     void refresh() {

@@ -9,14 +9,17 @@ import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.Status;
 
 import java.sql.Connection;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The entities in a persistence context that a locked method shares with its caller. */
@@ -29,7 +32,7 @@ final class SharedEntities implements PersistenceContexts.Watch {
     private final List<KnownEntity> inOrder = new ArrayList<>();
 
     /** What the method must not change, because it is out of date. */
-    private final Map<KnownEntity, Stale> stale = new LinkedHashMap<>();
+    private final Map<KnownEntity, BitSet> stale = new LinkedHashMap<>();
 
     private final List<KnownEntity> readOnly = new ArrayList<>();
 
@@ -38,9 +41,14 @@ final class SharedEntities implements PersistenceContexts.Watch {
 
     private final boolean mayHaveOldSnapshot;
 
-    private record Stale(BitSet attributes, String reason) {}
+    private final Set<Object> passed;
+    private final List<EvictedEntity> deleted = new ArrayList<>();
 
-    SharedEntities(EntityManager context, boolean hasOwnTransaction) {
+    /** The latest first. */
+    private final Deque<Runnable> undo = new ArrayDeque<>();
+
+    SharedEntities(EntityManager context, boolean hasOwnTransaction, Set<Object> passed) {
+        this.passed = passed;
         this.context = context;
         this.session = HibernateSessions.of(context);
         this.mayHaveOldSnapshot =
@@ -88,13 +96,13 @@ final class SharedEntities implements PersistenceContexts.Watch {
             return;
         }
         int count = session.getPersistenceContext().getNumberOfManagedEntities();
-        List<KnownEntity> deleted = new ArrayList<>();
+        List<KnownEntity> gone = new ArrayList<>();
         try (CurrentRows rows = new CurrentRows(session)) {
             rows.read(managed, LockMode.NONE);
             for (KnownEntity entity : managed) {
                 Object[] row = rows.stateOf(entity);
                 if (row == null) {
-                    deleted.add(entity);
+                    gone.add(entity);
                 } else {
                     update(entity, new EntityUpdate(entity, row, rows.values()));
                 }
@@ -104,8 +112,8 @@ final class SharedEntities implements PersistenceContexts.Watch {
             // Updated associations have loaded further entities.
             meetEntities();
         }
-        if (!deleted.isEmpty()) {
-            detach(deleted);
+        if (!gone.isEmpty()) {
+            detach(gone);
         }
     }
 
@@ -123,35 +131,60 @@ final class SharedEntities implements PersistenceContexts.Watch {
         if (!update.mayBeNeeded()) {
             return;
         }
-        // What the method has changed already must go on counting as its change.
-        BitSet changed = new BitSet();
-        entity.changed().forEach(changed::set);
-        update.apply();
-        update.updated.andNot(changed);
-        if (!update.updated.isEmpty()) {
-            Object[] state = entity.state();
-            for (SharedEntities watch : running()) {
-                KnownEntity same = watch.known.get(entity.entity);
-                if (same != null) {
-                    update.updated.stream().forEach(i -> same.remember(i, state[i]));
-                }
-            }
+        changeUnnoticed(
+                entity,
+                () -> {
+                    update.apply(passed.contains(entity.entity));
+                    return update.updated;
+                });
+        if (!update.undo.isEmpty()) {
+            undo.push(
+                    () -> {
+                        if (entity.entry() != null && !entity.isRemoved()) {
+                            changeUnnoticed(
+                                    entity,
+                                    () -> {
+                                        update.undo.forEach(Runnable::run);
+                                        return update.updated;
+                                    });
+                        }
+                    });
         }
         if (!update.conflicts.isEmpty()) {
-            String reason =
-                    "which had unsaved changes when a newer value was found in the database: change the entity only under the lock and after the guard";
-            stale.computeIfAbsent(entity, e -> new Stale(new BitSet(), reason))
-                    .attributes()
-                    .or(update.conflicts);
+            stale.computeIfAbsent(entity, e -> new BitSet()).or(update.conflicts);
         }
     }
 
+    /** Keeps the attributes that the change returns from counting as a running method's changes. */
+    private static void changeUnnoticed(KnownEntity entity, Supplier<BitSet> change) {
+        Map<KnownEntity, BitSet> changedAlready = new LinkedHashMap<>();
+        for (SharedEntities watch : running()) {
+            KnownEntity same = watch.known.get(entity.entity);
+            if (same != null) {
+                changedAlready.put(same, bits(same.changed()));
+            }
+        }
+        BitSet updated = change.get();
+        Object[] state = entity.state();
+        changedAlready.forEach(
+                (same, own) ->
+                        updated.stream()
+                                .filter(i -> !own.get(i))
+                                .forEach(i -> same.remember(i, state[i])));
+    }
+
+    private static BitSet bits(IntStream attributes) {
+        return attributes.collect(BitSet::new, BitSet::set, BitSet::or);
+    }
+
     /** Makes {@code find} look for these rows again. Detaching may cascade to other entities. */
-    private void detach(List<KnownEntity> deleted) {
+    private void detach(List<KnownEntity> gone) {
+        meetEntities();
         List<KnownEntity> managed = inOrder.stream().filter(e -> e.entry() != null).toList();
+        List<EvictedEntity> evictable = managed.stream().map(EvictedEntity::new).toList();
         List<KnownEntity> unsaved =
                 managed.stream().filter(e -> e.unsaved().findAny().isPresent()).toList();
-        deleted.forEach(entity -> session.evict(entity.entity));
+        gone.forEach(entity -> session.evict(entity.entity));
         for (KnownEntity entity : unsaved) {
             if (entity.entry() == null) {
                 throw entity.refuse(
@@ -159,44 +192,44 @@ final class SharedEntities implements PersistenceContexts.Watch {
                                 .formatted(entity));
             }
         }
-        for (KnownEntity entity : managed) {
-            if (entity.entry() == null) {
-                BitSet all = new BitSet();
-                entity.attributes().forEach(all::set);
-                stale.put(
-                        entity,
-                        new Stale(
-                                all,
-                                "whose row or owner has been deleted since it was read: pass its ID, and load it in the method"));
+        Set<KnownEntity> withoutRow = Set.copyOf(gone);
+        for (EvictedEntity each : evictable) {
+            if (withoutRow.contains(each.known)) {
+                deleted.add(each);
+            } else {
+                each.manageAgain();
             }
         }
+    }
+
+    /**
+     * Leaves the caller with what it has read, as far as a change that it bases on that must fail,
+     * or a loop over it must go on.
+     */
+    @Override
+    public void leave() {
+        deleted.stream()
+                .filter(each -> each.known.changed().findAny().isEmpty())
+                .forEach(EvictedEntity::manageAgain);
+        undo.forEach(Runnable::run);
     }
 
     @Override
     public void check() {
+        ReplacedObjects.of(session).check();
+        deleted.forEach(EvictedEntity::refuseChange);
         stale.forEach(
-                (entity, what) ->
-                        refuseAny(
-                                entity,
-                                entity.changed().filter(what.attributes()::get),
-                                what.reason()));
+                (entity, attributes) ->
+                        entity.refuseAny(
+                                entity.changed().filter(attributes::get),
+                                "which had unsaved changes when a newer value was found in the database: change the entity only under the lock and after the guard"));
         for (KnownEntity entity : readOnly) {
             if (isReadOnly(entity)) {
-                refuseAny(
-                        entity,
+                entity.refuseAny(
                         entity.changed().filter(i -> !entity.type(i).isCollectionType()),
                         "which its caller has loaded as read-only, so the change would not be saved: load it for writing");
             }
         }
-    }
-
-    private static void refuseAny(KnownEntity entity, IntStream attributes, String reason) {
-        attributes
-                .findFirst()
-                .ifPresent(
-                        i -> {
-                            throw entity.refuse(i, reason);
-                        });
     }
 
     /**

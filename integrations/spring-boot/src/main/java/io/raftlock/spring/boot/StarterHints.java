@@ -3,6 +3,7 @@ package io.raftlock.spring.boot;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
 import org.springframework.aot.hint.ExecutableMode;
+import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.boot.context.properties.bind.BindableRuntimeHintsRegistrar;
@@ -22,6 +23,9 @@ final class StarterHints implements RuntimeHintsRegistrar {
                     "org.springframework.orm.jpa.EntityManagerHolder",
                     "org.springframework.transaction.support.TransactionSynchronization");
 
+    /** {@link CollectionUpdate} exchanges what Hibernate's collections wrap. */
+    private static final List<String> COLLECTIONS = List.of("Bag", "List", "Map", "Set");
+
     @Override
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
         // Spring Boot covers only the properties that are beans, and not their record components.
@@ -40,6 +44,13 @@ final class StarterHints implements RuntimeHintsRegistrar {
                                         EndedContext.DATA_GETTER,
                                         List.of(),
                                         ExecutableMode.INVOKE));
+        for (String kind : COLLECTIONS) {
+            hints.reflection()
+                    .registerTypeIfPresent(
+                            classLoader,
+                            "org.hibernate.collection.spi.Persistent" + kind,
+                            MemberCategory.DECLARED_FIELDS);
+        }
         for (String name : OPTIONAL_CLASSES) {
             hints.reflection().registerTypeIfPresent(classLoader, name);
         }

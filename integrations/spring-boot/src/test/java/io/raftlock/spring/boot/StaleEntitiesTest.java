@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.mockito.Mockito.mock;
 
+import io.raftlock.spring.boot.Wallets.Address;
 import io.raftlock.spring.boot.Wallets.Basket;
 import io.raftlock.spring.boot.Wallets.Item;
 import io.raftlock.spring.boot.Wallets.Wallet;
+import io.raftlock.spring.boot.Wallets.Wishes;
 
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -25,7 +27,11 @@ import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Entities that a caller has read before the lock, and that another holder has changed since. */
 @Tag("slow")
@@ -91,12 +97,13 @@ class StaleEntitiesTest {
         app.elsewhere("UPDATE basket SET city = 'Oslo', wishes = 'old', payer_id = 1");
         app.inView(
                 () -> {
-                    Basket basket = app.basket(1);
+                    app.basket(1);
                     app.elsewhere(
                             NEW_TOTAL,
                             "UPDATE basket SET city = 'Rome', wishes = 'new', payer_id = 2");
                     app.locked.runBare(
                             () -> {
+                                Basket basket = app.basket(1);
                                 assertThat(basket.totalAtLoad).isEqualTo(50);
                                 assertThat(basket.version).isOne();
                                 assertThat(basket.address.city).isEqualTo("Rome");
@@ -166,7 +173,7 @@ class StaleEntitiesTest {
                     app.locked.run(
                             () -> {
                                 app.wallet(1).deposit(1);
-                                basket.total++;
+                                app.basket(1).total++;
                             });
                 });
 
@@ -270,6 +277,174 @@ class StaleEntitiesTest {
         assertThat(app.number("SELECT total FROM basket WHERE id = 1")).isEqualTo(50);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"after an idle call", "after a reading call", "in the call"})
+    void aValueThatTheCallerHasComputedFromAnOldVersionIsNotSaved(String when) {
+        Runnable request =
+                () -> {
+                    Basket basket = app.basket(1);
+                    long total = basket.total + 1;
+                    app.elsewhere(NEW_TOTAL);
+                    switch (when) {
+                        case "after an idle call" -> app.locked.runBare(() -> {});
+                        case "after a reading call" ->
+                                app.locked.run(() -> assertThat(app.basket(1).total).isEqualTo(50));
+                        default -> app.locked.run(() -> basket.total = total);
+                    }
+                    app.inTransaction(() -> basket.total = total);
+                };
+
+        assertThatThrownBy(() -> app.inView(request))
+                .isInstanceOf(ConcurrencyFailureException.class);
+
+        assertThat(app.number("SELECT total FROM basket WHERE id = 1")).isEqualTo(50);
+    }
+
+    @Test
+    void aLaterCallGetsTheCurrentVersionAgain() {
+        app.inTransaction(
+                () -> {
+                    app.basket(1);
+                    app.elsewhere(NEW_TOTAL);
+                    app.locked.runUnderOtherLock(() -> {});
+                    app.locked.run(() -> app.basket(1).total++);
+                    app.locked.run(() -> app.basket(1).total++);
+                });
+
+        assertThat(app.number("SELECT total FROM basket WHERE id = 1")).isEqualTo(52);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCallersLaterChangeToADeletedEntityFails(boolean isCreatedAgain) {
+        app.inView(
+                () -> {
+                    Wallet wallet = app.wallet(1);
+                    app.elsewhere("DELETE FROM wallet WHERE id = 1");
+                    app.locked.run(
+                            () -> {
+                                if (isCreatedAgain) {
+                                    Wallet created = new Wallet();
+                                    created.id = 1;
+                                    app.entities.persist(created);
+                                }
+                            });
+                    app.inTransaction(() -> {});
+
+                    assertThatThrownBy(() -> app.inTransaction(() -> wallet.deposit(1)))
+                            .isInstanceOf(ConcurrencyFailureException.class);
+                });
+    }
+
+    @Test
+    void anEntityThatHasLeftItsDeletedOwnerStaysManaged() {
+        app.inView(
+                () -> {
+                    Item item = app.basket(1).items.get(0);
+                    app.elsewhere(
+                            "UPDATE item SET basket_id = 2", "DELETE FROM basket WHERE id = 1");
+                    app.locked.run(() -> item.amount++);
+                    app.inTransaction(() -> item.amount++);
+                });
+
+        assertThat(app.number("SELECT SUM(amount) FROM item WHERE basket_id = 2")).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLoopOverACollectionSurvivesItsUpdate(boolean isInMethod) {
+        List<Integer> sizes = new ArrayList<>();
+        Runnable loop =
+                () -> {
+                    List<Item> items = app.basket(1).items;
+                    for (Item item : items) {
+                        app.elsewhere(
+                                "INSERT INTO item (id, amount, basket_id) VALUES (%d, 0, 1)"
+                                        .formatted(item.id + 2));
+                        app.locked.run(
+                                () -> {
+                                    app.raiseFence();
+                                    sizes.add(items.size());
+                                    item.amount++;
+                                });
+                    }
+                };
+
+        app.inView(
+                () -> {
+                    app.basket(1);
+                    if (isInMethod) {
+                        app.locked.run(loop);
+                    } else {
+                        loop.run();
+                    }
+                });
+
+        assertThat(sizes).containsExactly(3, 4);
+        assertThat(app.jdbc.queryForList("SELECT amount FROM item ORDER BY id", Long.class))
+                .containsExactly(1L, 1L, 0L, 0L);
+    }
+
+    @Test
+    void aLoopByIndexSkipsNothingAndTheCallerCanStillChangeTheCollection() {
+        app.inView(
+                () -> {
+                    List<Item> items = app.basket(1).items;
+                    List<Item> before = List.copyOf(items);
+                    List<Item> visited = new ArrayList<>();
+                    for (int i = 0; i < items.size(); i++) {
+                        visited.add(items.get(i));
+                        app.elsewhere("DELETE FROM item WHERE id = " + before.get(0).id);
+                        app.locked.run(() -> assertThat(items).hasSize(1));
+                    }
+                    assertThat(visited).isEqualTo(before);
+                    app.inTransaction(() -> items.remove(1));
+                });
+
+        assertThat(app.number("SELECT COUNT(*) FROM item")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wishes", "addresses", "items"})
+    void aChangeThroughAReplacedObjectIsRefused(String attribute) {
+        app.elsewhere(
+                "UPDATE basket SET wishes = 'old'",
+                "INSERT INTO wallet_addresses (wallet_id, city) VALUES (1, 'Oslo')");
+        app.inView(
+                () -> {
+                    Wishes wishes = app.basket(1).wishes;
+                    Address address = app.wallet(1).addresses.get(0);
+                    Iterator<Item> items = app.basket(1).items.iterator();
+                    items.next();
+                    app.elsewhere(
+                            "UPDATE basket SET wishes = 'new'",
+                            "UPDATE wallet_addresses SET city = 'Rome'",
+                            "INSERT INTO item (id, amount, basket_id) VALUES (3, 0, 1)");
+                    Runnable body =
+                            switch (attribute) {
+                                case "wishes" -> () -> wishes.text = "mine";
+                                case "addresses" -> () -> address.city = "mine";
+                                default -> items::remove;
+                            };
+
+                    assertRefused(() -> app.locked.run(body), '"' + attribute + '"');
+                });
+    }
+
+    @Test
+    void theCallersLaterChangeThroughAReplacedObjectIsRefused() {
+        app.elsewhere("UPDATE basket SET wishes = 'old'");
+        app.inView(
+                () -> {
+                    Wishes wishes = app.basket(1).wishes;
+                    app.elsewhere("UPDATE basket SET wishes = 'new'");
+                    app.locked.runBare(() -> {});
+
+                    assertRefused(
+                            () -> app.inTransaction(() -> wishes.text = "mine"), "\"wishes\"");
+                });
+    }
+
     @Test
     void aDeletedEntityIsNotFoundAndCanBeCreatedAgain() {
         app.inView(
@@ -366,6 +541,30 @@ class StaleEntitiesTest {
                 "differed from its row");
 
         assertThat(app.balance()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"optional", "record", "entity", "lambda"})
+    void aStaleEntityIsFoundInsideAnArgument(String holder) {
+        record Command(List<Wallet> wallets) {}
+        Wallet stale = app.wallet(1);
+        Basket basket = app.basket(1);
+        basket.payer = stale;
+        Object argument =
+                switch (holder) {
+                    case "optional" -> Optional.of(stale);
+                    case "record" -> new Command(List.of(stale));
+                    case "entity" -> basket;
+                    default -> (Supplier<Wallet>) () -> stale;
+                };
+        Wallet[] hidden = {stale};
+        app.elsewhere(DEPOSIT);
+
+        assertRefused(
+                () -> app.locked.runWith(argument, () -> depositAndMerge(hidden[0])),
+                "differed from its row");
+
+        assertThat(app.balance()).isEqualTo(50);
     }
 
     @Test

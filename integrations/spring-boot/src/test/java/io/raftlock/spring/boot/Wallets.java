@@ -82,6 +82,10 @@ final class Wallets {
         long balance;
         String label;
 
+        @ElementCollection
+        @CollectionTable(name = "wallet_addresses")
+        List<Address> addresses = new ArrayList<>();
+
         void deposit(long amount) {
             balance += amount;
         }
@@ -272,6 +276,7 @@ final class Wallets {
                                 "DELETE FROM item",
                                 "DELETE FROM basket_tags",
                                 "DELETE FROM basket",
+                                "DELETE FROM wallet_addresses",
                                 "DELETE FROM wallet",
                                 "INSERT INTO wallet (id, balance) VALUES (1, 0), (2, 0), (3, 0), (4, 0)",
                                 "INSERT INTO basket (id, version, total) VALUES (1, 0, 0), (2, 0, 0)",
