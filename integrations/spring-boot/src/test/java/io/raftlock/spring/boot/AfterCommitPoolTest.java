@@ -24,6 +24,7 @@ import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -38,6 +39,7 @@ import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import javax.sql.DataSource;
@@ -166,6 +168,27 @@ class AfterCommitPoolTest {
         request(() -> {}, false, () -> locked.run(() -> wallet().deposit(1)));
 
         assertThat(balance()).isEqualTo(1);
+    }
+
+    @Test
+    void aRoutingDataSourceChoosesAgain() throws Exception {
+        start(Setup.JDBC, 2);
+        AtomicInteger choices = new AtomicInteger();
+        var routing =
+                new AbstractRoutingDataSource() {
+                    @Override
+                    protected Object determineCurrentLookupKey() {
+                        return choices.incrementAndGet();
+                    }
+                };
+        routing.setTargetDataSources(Map.of());
+        routing.setDefaultTargetDataSource(jdbc.getDataSource());
+        routing.afterPropertiesSet();
+        context.getBean(JdbcTransactionManager.class).setDataSource(routing);
+
+        request(() -> {}, false, () -> locked.run(() -> {}));
+
+        assertThat(choices).hasValue(2);
     }
 
     private void afterReading(Consumer<Wallet> listener) {
