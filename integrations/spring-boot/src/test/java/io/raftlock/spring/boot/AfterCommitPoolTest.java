@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlock.spring.boot.DatabaseServer.Schema;
+import io.raftlock.spring.boot.Wallets.Basket;
 import io.raftlock.spring.boot.Wallets.Methods;
 import io.raftlock.spring.boot.Wallets.Wallet;
 import io.raftlock.spring.boot.Wallets.WalletMapper;
@@ -154,6 +155,32 @@ class AfterCommitPoolTest {
 
         assertThat(balance()).isEqualTo(12);
         assertThat(jdbc.queryForObject("SELECT label FROM wallet", String.class)).isNull();
+    }
+
+    @Test
+    void anOutdatedEntityThatTheCallLeavesAloneIsNoObstacle() throws Exception {
+        start(Setup.JPA, 1);
+        jdbc.update("INSERT INTO basket (id, version, total) VALUES (1, 0, 0)");
+
+        request(
+                () -> {
+                    Basket basket = entities.find(Basket.class, 1L);
+                    assertThat(basket.items).isEmpty();
+                    assertThat(basket.tags).isEmpty();
+                },
+                false,
+                () -> {
+                    jdbc.batchUpdate(
+                            "UPDATE basket SET version = 1, total = 5",
+                            "INSERT INTO item (id, amount, basket_id) VALUES (1, 5, 1)",
+                            "INSERT INTO basket_tags VALUES (1, 'new')");
+                    locked.run(() -> wallet().deposit(1));
+                    locked.run(() -> entities.find(Basket.class, 1L).total++);
+                });
+
+        assertThat(balance()).isEqualTo(1);
+        assertThat(jdbc.queryForObject("SELECT total FROM basket", Long.class)).isEqualTo(6);
+        assertThat(jdbc.queryForList("SELECT id FROM item")).hasSize(1);
     }
 
     @Test
