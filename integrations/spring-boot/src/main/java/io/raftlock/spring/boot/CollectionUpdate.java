@@ -5,16 +5,19 @@ import org.hibernate.collection.spi.PersistentIdentifierBag;
 import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.persister.collection.CollectionPersister;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Updates one of Hibernate's collections by exchanging the plain collection that it wraps. Every
@@ -84,6 +87,34 @@ final class CollectionUpdate {
         };
     }
 
+    /** Children refer to their parent, so neither order nor duplicates are stored. */
+    boolean canMerge() {
+        return isPossible()
+                && persister.isOneToMany()
+                && persister.isInverse()
+                && !persister.hasIndex()
+                && wrapper instanceof Collection;
+    }
+
+    /** Updates the collection, and repeats the additions and removals that are not saved yet. */
+    @SuppressWarnings("unchecked") // it gets its own elements back
+    void merge(PersistentCollection<?> current) {
+        Collection<Object> children = (Collection<Object>) wrapper;
+        List<Object> added = new ArrayList<>(children);
+        Set<Object> removed = new HashSet<>(values.savedElements(wrapper, persister));
+        added.removeIf(child -> removed.remove(elementImage(child)));
+        apply(current);
+        Set<Object> stored = Set.copyOf(values.savedElements(wrapper, persister));
+        children.removeIf(child -> removed.contains(elementImage(child)));
+        added.stream()
+                .filter(child -> !stored.contains(elementImage(child)))
+                .forEach(children::add);
+    }
+
+    private Object elementImage(@Nullable Object element) {
+        return values.image(persister.getElementType(), element);
+    }
+
     private void wrap(Object plain) {
         fields.forEach(field -> ReflectionUtils.setField(field, wrapper, plain));
     }
@@ -98,8 +129,7 @@ final class CollectionUpdate {
 
     private Object imageOf(Object plain) {
         List<Object> image = new ArrayList<>();
-        elementsOf(plain)
-                .forEach(each -> image.add(values.image(persister.getElementType(), each)));
+        elementsOf(plain).forEach(each -> image.add(elementImage(each)));
         if (plain instanceof Map<?, ?> map) {
             map.keySet().forEach(key -> image.add(values.image(persister.getIndexType(), key)));
         }

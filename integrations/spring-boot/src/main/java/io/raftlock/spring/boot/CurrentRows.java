@@ -1,13 +1,19 @@
 package io.raftlock.spring.boot;
 
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.LockModeType;
+
 import org.hibernate.CacheMode;
 import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
 import org.hibernate.LockOptions;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistentAttributeInterceptable;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +75,21 @@ final class CurrentRows implements AutoCloseable {
                 rows.put(batch.get(i), Hibernate.unproxy(found.get(i)));
             }
         }
+    }
+
+    /** Reads one collection with a lock. Returns null if its owner is gone. */
+    @Nullable PersistentCollection<?> lockCollection(
+            KnownEntity owner, CollectionPersister of, Object key) {
+        String path = of.getRole().substring(of.getOwnerEntityPersister().getEntityName().length());
+        String query =
+                "FROM %s e LEFT JOIN FETCH e%s WHERE e = :owner"
+                        .formatted(owner.persister.getEntityName(), path);
+        EntityManager context = copies;
+        context.createQuery(query, Object.class)
+                .setParameter("owner", owner.entity)
+                .setLockMode(LockModeType.PESSIMISTIC_WRITE)
+                .getResultList();
+        return copies.getPersistenceContext().getCollection(new CollectionKey(of, key));
     }
 
     /** Returns the row's attributes before any callback has changed them; null if it is gone. */

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -186,7 +185,13 @@ final class EntityUpdate {
         }
         CollectionUpdate update = new CollectionUpdate(known, i, persister, mine);
         if (values.hasUnsavedChanges(mine)) {
-            if (haveOthersChanged(persister, mine, current)) {
+            if (!haveOthersChanged(persister, mine, current)) {
+                return;
+            }
+            if (update.canMerge()) {
+                update.merge(current);
+                updated.set(i);
+            } else {
                 conflicts.set(i);
             }
         } else if (update.isPossible()) {
@@ -202,20 +207,16 @@ final class EntityUpdate {
             CollectionPersister persister,
             PersistentCollection<?> mine,
             PersistentCollection<?> current) {
-        List<Object> before = values.savedElements(mine, persister);
-        List<Object> now = rowValues.savedElements(current, persister);
         if (!persister.getElementType().isEntityType()) {
-            boolean isOrdered = persister.hasIndex() && !(mine instanceof Map);
-            return isOrdered
-                    ? !before.equals(now)
-                    : before.size() != now.size() || !Set.copyOf(before).equals(Set.copyOf(now));
+            return !values.savedContents(mine, persister)
+                    .equals(rowValues.savedContents(current, persister));
         }
         Set<Object> wanted =
                 values.contents(mine, persister).keySet().stream()
                         .map(pair -> pair.get(1))
                         .collect(Collectors.toSet());
-        Set<Object> old = Set.copyOf(before);
-        Set<Object> stored = Set.copyOf(now);
+        Set<Object> old = Set.copyOf(values.savedElements(mine, persister));
+        Set<Object> stored = Set.copyOf(rowValues.savedElements(current, persister));
         return stored.stream().anyMatch(each -> !old.contains(each) && !wanted.contains(each))
                 || old.stream().anyMatch(each -> wanted.contains(each) && !stored.contains(each));
     }

@@ -204,6 +204,33 @@ record EntityValues(SessionImplementor session) {
         return counts;
     }
 
+    /** As {@link #contents}, when the collection was loaded or last saved. */
+    Map<List<Object>, Integer> savedContents(
+            PersistentCollection<?> collection, CollectionPersister of) {
+        List<Object> elements = savedElements(collection, of);
+        List<?> keys =
+                collection.getStoredSnapshot() instanceof Map<?, ?> map
+                        ? new ArrayList<>(map.keySet())
+                        : IntStream.range(0, elements.size()).boxed().toList();
+        Map<List<Object>, Integer> counts = new HashMap<>();
+        for (int i = 0; i < elements.size(); i++) {
+            Object index = of.hasIndex() ? image(of.getIndexType(), keys.get(i)) : Placeholder.NULL;
+            counts.merge(List.of(index, elements.get(i)), 1, Integer::sum);
+        }
+        return counts;
+    }
+
+    /**
+     * Returns whether saving the collection would leave all rows that it has already as they are.
+     */
+    boolean onlyInserts(PersistentCollection<?> collection, CollectionPersister of) {
+        return !collection.needsRecreate(of)
+                && !(of.hasIndex() && collection instanceof List)
+                && contents(collection, of)
+                        .keySet()
+                        .containsAll(savedContents(collection, of).keySet());
+    }
+
     /** Returns the elements that a collection had when it was loaded or last saved. */
     List<Object> savedElements(PersistentCollection<?> collection, CollectionPersister of) {
         Object snapshot = Objects.requireNonNullElse(collection.getStoredSnapshot(), List.of());

@@ -4,9 +4,11 @@ import jakarta.persistence.EntityManager;
 
 import org.hibernate.LockMode;
 import org.hibernate.SessionEventListener;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.Status;
+import org.hibernate.persister.collection.CollectionPersister;
 
 import java.sql.Connection;
 import java.util.ArrayDeque;
@@ -36,7 +38,7 @@ final class SharedEntities implements PersistenceContexts.Watch {
 
     private final List<KnownEntity> readOnly = new ArrayList<>();
 
-    /** The entities whose rows need no further locking read. */
+    /** The entities and collections whose rows need no further locking read. */
     private final Set<Object> verified = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private final boolean mayHaveOldSnapshot;
@@ -242,16 +244,42 @@ final class SharedEntities implements PersistenceContexts.Watch {
             return;
         }
         for (var managed : KnownEntity.storedIn(session)) {
-            if (verified.contains(managed.getKey())) {
-                continue;
-            }
             KnownEntity older = known.get(managed.getKey());
             KnownEntity entity = older == null ? KnownEntity.of(session, managed) : older;
-            if (entity.isRemoved()
-                    || (entity.unsaved().findAny().isPresent()
-                            && (older == null || older.changed().findAny().isPresent()))) {
-                verified.add(entity.entity);
+            boolean isChanged =
+                    entity.unsaved().findAny().isPresent()
+                            && (older == null || older.changed().findAny().isPresent());
+            if ((isChanged || entity.isRemoved()) && verified.add(entity.entity)) {
                 requireCurrent(entity);
+            }
+            if (isChanged && !entity.isRemoved()) {
+                Object[] state = entity.state();
+                (older == null ? entity.unsaved() : older.changed())
+                        .forEach(
+                                i ->
+                                        entity.collections(i, state[i])
+                                                .forEach(each -> requireCurrent(entity, each)));
+            }
+        }
+    }
+
+    /** A collection has rows of its own, unless its elements store the association. */
+    private void requireCurrent(KnownEntity owner, PersistentCollection<?> mine) {
+        EntityValues values = new EntityValues(session);
+        CollectionPersister of = values.persisterOf(mine);
+        if (of == null
+                || of.isInverse()
+                || !values.hasUnsavedChanges(mine)
+                || values.onlyInserts(mine, of)
+                || !verified.add(mine)) {
+            return;
+        }
+        try (CurrentRows rows = new CurrentRows(session)) {
+            PersistentCollection<?> current = rows.lockCollection(owner, of, mine.getKey());
+            if (current == null
+                    || !values.savedContents(mine, of)
+                            .equals(rows.values().savedContents(current, of))) {
+                throw refuseNewer(owner);
             }
         }
     }
@@ -270,11 +298,15 @@ final class SharedEntities implements PersistenceContexts.Watch {
                                             EntityValues.isClose(
                                                     entity.image(i, saved[i]),
                                                     rows.values().image(entity.type(i), row[i])))) {
-                throw entity.refuse(
-                        "has changed %s, whose row is newer than the snapshot of the caller's transaction: raise the row's fence first, begin the transaction in the locked method, or use READ COMMITTED"
-                                .formatted(entity));
+                throw refuseNewer(entity);
             }
         }
+    }
+
+    private static PersistenceContexts.Refusal refuseNewer(KnownEntity entity) {
+        return entity.refuse(
+                "has changed %s, which is newer in the database than in the snapshot of the caller's transaction: begin the transaction in the locked method, or use READ COMMITTED"
+                        .formatted(entity));
     }
 
     private static List<SharedEntities> running() {

@@ -183,6 +183,28 @@ class StaleEntitiesTest {
     }
 
     @Test
+    void whatTheCallerHasAddedAndRemovedIsMergedWithTheCurrentChildren() {
+        app.inView(
+                () -> {
+                    Basket basket = app.basket(1);
+                    basket.items.removeIf(item -> item.id == 1);
+                    Item added = new Item();
+                    added.id = 3;
+                    added.basket = basket;
+                    basket.items.add(added);
+                    app.elsewhere("INSERT INTO item (id, amount, basket_id) VALUES (4, 0, 1)");
+                    app.locked.run(
+                            () ->
+                                    assertThat(basket.items)
+                                            .extracting(i -> i.id)
+                                            .containsExactlyInAnyOrder(2L, 3L, 4L));
+                });
+
+        assertThat(app.jdbc.queryForList("SELECT id FROM item", Long.class))
+                .containsOnly(2L, 3L, 4L);
+    }
+
+    @Test
     void aChangeFromBeforeTheLockIsKeptIfTheRowIsStillTheSame() {
         app.inTransaction(
                 () -> {
@@ -650,13 +672,43 @@ class StaleEntitiesTest {
         assertThat(maria.balance()).isEqualTo(50);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCollectionThatIsNewerThanTheSnapshotIsNotOverwritten(boolean isNewer) {
+        Wallets maria = Wallets.on(DatabaseServer.MARIADB);
+        maria.elsewhere("INSERT INTO wallet_addresses (wallet_id, city) VALUES (1, 'Oslo')");
+        Runnable caller =
+                () -> {
+                    assertThat(maria.wallet(1).addresses).hasSize(1);
+                    if (isNewer) {
+                        maria.elsewhere("UPDATE wallet_addresses SET city = 'Rome'");
+                    }
+                    maria.locked.run(
+                            () -> {
+                                maria.wallet(1).deposit(1);
+                                maria.entities.flush();
+                                maria.wallet(1).addresses.get(0).city += "!";
+                                maria.wallet(2).addresses.add(maria.wallet(1).addresses.get(0));
+                            });
+                };
+
+        if (isNewer) {
+            assertRefused(() -> maria.inTransaction(caller), "snapshot");
+        } else {
+            maria.inTransaction(caller);
+        }
+
+        assertThat(maria.jdbc.queryForList("SELECT city FROM wallet_addresses", String.class))
+                .containsOnly(isNewer ? "Rome" : "Oslo!");
+    }
+
     @Test
     void anOldSnapshotIsHarmlessIfTheChangedRowsAreCurrent() {
         Wallets maria = Wallets.on(DatabaseServer.MARIADB);
         maria.inTransaction(
                 () -> {
                     Wallet unchanged = maria.wallet(2);
-                    maria.elsewhere(DEPOSIT);
+                    maria.elsewhere(DEPOSIT, "INSERT INTO basket_tags VALUES (1, 'theirs')");
                     Wallet lockedRow =
                             maria.entities.find(Wallet.class, 1L, LockModeType.PESSIMISTIC_WRITE);
                     maria.locked.run(
@@ -664,9 +716,11 @@ class StaleEntitiesTest {
                                 unchanged.deposit(1);
                                 lockedRow.deposit(1);
                                 maria.basket(1).items.get(0).amount++;
+                                maria.basket(1).tags.add("mine");
                             });
                 });
 
         assertThat(maria.number("SELECT SUM(balance) FROM wallet")).isEqualTo(52);
+        assertThat(maria.number("SELECT COUNT(*) FROM basket_tags")).isEqualTo(2);
     }
 }
